@@ -47,7 +47,9 @@ describe('three nodes with a CRL', () => {
 
   /** Revokes like an operator would: updates the CRL next to the CA key, then copies it to the nodes. */
   async function revoke(...names: readonly string[]): Promise<void> {
-    await run('cert', 'revoke', ...names.map(file));
+    const offline = { env: { HOME: join(home, 'without-credentials') } };
+    const result = await mokv(['cert', 'revoke', '--dir', file(''), ...names.map(file)], offline);
+    expect(result).toMatchObject({ code: 0 });
     await copyFile(file('crl.pem'), file('nodes-crl.pem'));
   }
 

@@ -9152,6 +9152,9 @@ export namespace mokv {
 
             /** SubjectResponse warnings */
             warnings?: (string[]|null);
+
+            /** SubjectResponse certificatesRevoked */
+            certificatesRevoked?: (boolean|null);
         }
 
         /** Represents a SubjectResponse. */
@@ -9168,6 +9171,9 @@ export namespace mokv {
 
             /** SubjectResponse warnings. */
             public warnings: string[];
+
+            /** SubjectResponse certificatesRevoked. */
+            public certificatesRevoked: boolean;
 
             /**
              * Creates a new SubjectResponse instance using the specified properties.
@@ -9448,6 +9454,384 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TokenResponse;
+        }
+
+        /** Properties of a Revocation. */
+        interface IRevocation {
+
+            /** Revocation serial */
+            serial?: (string|null);
+
+            /** Revocation user */
+            user?: (string|null);
+
+            /** Revocation revokedMs */
+            revokedMs?: (number|null);
+
+            /** Revocation expiresMs */
+            expiresMs?: (number|null);
+        }
+
+        /** Represents a Revocation. */
+        class Revocation implements IRevocation {
+
+            /**
+             * Constructs a new Revocation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevocation);
+
+            /** Revocation serial. */
+            public serial: string;
+
+            /** Revocation user. */
+            public user: string;
+
+            /** Revocation revokedMs. */
+            public revokedMs: number;
+
+            /** Revocation expiresMs. */
+            public expiresMs: number;
+
+            /**
+             * Creates a new Revocation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Revocation instance
+             */
+            public static create(properties?: mokv.v1.IRevocation): mokv.v1.Revocation;
+
+            /**
+             * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.Revocation.verify|verify} messages.
+             * @param message Revocation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Revocation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Revocation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Revocation;
+        }
+
+        /** Properties of a RevocationTarget. */
+        interface IRevocationTarget {
+
+            /** RevocationTarget user */
+            user?: (string|null);
+
+            /** RevocationTarget serial */
+            serial?: (string|null);
+
+            /** RevocationTarget certificate */
+            certificate?: (string|null);
+
+            /** RevocationTarget clusterId */
+            clusterId?: (string|null);
+
+            /** RevocationTarget maySkip */
+            maySkip?: (boolean|null);
+        }
+
+        /** Represents a RevocationTarget. */
+        class RevocationTarget implements IRevocationTarget {
+
+            /**
+             * Constructs a new RevocationTarget.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevocationTarget);
+
+            /** RevocationTarget user. */
+            public user: string;
+
+            /** RevocationTarget serial. */
+            public serial: string;
+
+            /** RevocationTarget certificate. */
+            public certificate: string;
+
+            /** RevocationTarget clusterId. */
+            public clusterId: string;
+
+            /** RevocationTarget maySkip. */
+            public maySkip: boolean;
+
+            /**
+             * Creates a new RevocationTarget instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevocationTarget instance
+             */
+            public static create(properties?: mokv.v1.IRevocationTarget): mokv.v1.RevocationTarget;
+
+            /**
+             * Encodes the specified RevocationTarget message. Does not implicitly {@link mokv.v1.RevocationTarget.verify|verify} messages.
+             * @param message RevocationTarget message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevocationTarget, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevocationTarget message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevocationTarget
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevocationTarget;
+        }
+
+        /** Properties of a RevokeCertificatesRequest. */
+        interface IRevokeCertificatesRequest {
+
+            /** RevokeCertificatesRequest targets */
+            targets?: (mokv.v1.IRevocationTarget[]|null);
+
+            /** RevokeCertificatesRequest force */
+            force?: (boolean|null);
+        }
+
+        /** Represents a RevokeCertificatesRequest. */
+        class RevokeCertificatesRequest implements IRevokeCertificatesRequest {
+
+            /**
+             * Constructs a new RevokeCertificatesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevokeCertificatesRequest);
+
+            /** RevokeCertificatesRequest targets. */
+            public targets: mokv.v1.IRevocationTarget[];
+
+            /** RevokeCertificatesRequest force. */
+            public force: boolean;
+
+            /**
+             * Creates a new RevokeCertificatesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevokeCertificatesRequest instance
+             */
+            public static create(properties?: mokv.v1.IRevokeCertificatesRequest): mokv.v1.RevokeCertificatesRequest;
+
+            /**
+             * Encodes the specified RevokeCertificatesRequest message. Does not implicitly {@link mokv.v1.RevokeCertificatesRequest.verify|verify} messages.
+             * @param message RevokeCertificatesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeCertificatesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevokeCertificatesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesRequest;
+        }
+
+        /** Properties of a RevokeCertificatesResponse. */
+        interface IRevokeCertificatesResponse {
+
+            /** RevokeCertificatesResponse results */
+            results?: (mokv.v1.RevokeCertificatesResponse.IResult[]|null);
+
+            /** RevokeCertificatesResponse warnings */
+            warnings?: (string[]|null);
+        }
+
+        /** Represents a RevokeCertificatesResponse. */
+        class RevokeCertificatesResponse implements IRevokeCertificatesResponse {
+
+            /**
+             * Constructs a new RevokeCertificatesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevokeCertificatesResponse);
+
+            /** RevokeCertificatesResponse results. */
+            public results: mokv.v1.RevokeCertificatesResponse.IResult[];
+
+            /** RevokeCertificatesResponse warnings. */
+            public warnings: string[];
+
+            /**
+             * Creates a new RevokeCertificatesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevokeCertificatesResponse instance
+             */
+            public static create(properties?: mokv.v1.IRevokeCertificatesResponse): mokv.v1.RevokeCertificatesResponse;
+
+            /**
+             * Encodes the specified RevokeCertificatesResponse message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.verify|verify} messages.
+             * @param message RevokeCertificatesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokeCertificatesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevokeCertificatesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse;
+        }
+
+        namespace RevokeCertificatesResponse {
+
+            /** Properties of a Result. */
+            interface IResult {
+
+                /** Result revocations */
+                revocations?: (mokv.v1.IRevocation[]|null);
+
+                /** Result refusal */
+                refusal?: (string|null);
+
+                /** Result hint */
+                hint?: (string|null);
+            }
+
+            /** Represents a Result. */
+            class Result implements IResult {
+
+                /**
+                 * Constructs a new Result.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.RevokeCertificatesResponse.IResult);
+
+                /** Result revocations. */
+                public revocations: mokv.v1.IRevocation[];
+
+                /** Result refusal. */
+                public refusal: string;
+
+                /** Result hint. */
+                public hint: string;
+
+                /**
+                 * Creates a new Result instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Result instance
+                 */
+                public static create(properties?: mokv.v1.RevokeCertificatesResponse.IResult): mokv.v1.RevokeCertificatesResponse.Result;
+
+                /**
+                 * Encodes the specified Result message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.Result.verify|verify} messages.
+                 * @param message Result message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Result message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Result
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse.Result;
+            }
+        }
+
+        /** Properties of a ListRevocationsRequest. */
+        interface IListRevocationsRequest {
+        }
+
+        /** Represents a ListRevocationsRequest. */
+        class ListRevocationsRequest implements IListRevocationsRequest {
+
+            /**
+             * Constructs a new ListRevocationsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListRevocationsRequest);
+
+            /**
+             * Creates a new ListRevocationsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListRevocationsRequest instance
+             */
+            public static create(properties?: mokv.v1.IListRevocationsRequest): mokv.v1.ListRevocationsRequest;
+
+            /**
+             * Encodes the specified ListRevocationsRequest message. Does not implicitly {@link mokv.v1.ListRevocationsRequest.verify|verify} messages.
+             * @param message ListRevocationsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListRevocationsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListRevocationsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsRequest;
+        }
+
+        /** Properties of a ListRevocationsResponse. */
+        interface IListRevocationsResponse {
+
+            /** ListRevocationsResponse revocations */
+            revocations?: (mokv.v1.IRevocation[]|null);
+        }
+
+        /** Represents a ListRevocationsResponse. */
+        class ListRevocationsResponse implements IListRevocationsResponse {
+
+            /**
+             * Constructs a new ListRevocationsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListRevocationsResponse);
+
+            /** ListRevocationsResponse revocations. */
+            public revocations: mokv.v1.IRevocation[];
+
+            /**
+             * Creates a new ListRevocationsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListRevocationsResponse instance
+             */
+            public static create(properties?: mokv.v1.IListRevocationsResponse): mokv.v1.ListRevocationsResponse;
+
+            /**
+             * Encodes the specified ListRevocationsResponse message. Does not implicitly {@link mokv.v1.ListRevocationsResponse.verify|verify} messages.
+             * @param message ListRevocationsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListRevocationsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListRevocationsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsResponse;
         }
 
         /** Properties of a MembersRequest. */
@@ -14084,9 +14468,6 @@ export namespace mokv {
                 /** Revocation serial */
                 serial?: (string|null);
 
-                /** Revocation issuer */
-                issuer?: (string|null);
-
                 /** Revocation user */
                 user?: (string|null);
 
@@ -14108,9 +14489,6 @@ export namespace mokv {
 
                 /** Revocation serial. */
                 public serial: string;
-
-                /** Revocation issuer. */
-                public issuer: string;
 
                 /** Revocation user. */
                 public user: string;
@@ -14543,6 +14921,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenHash */
             tokenHash?: (string|null);
+
+            /** ForwardedCall certificateValidFrom */
+            certificateValidFrom?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -14586,6 +14967,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenHash. */
             public tokenHash: string;
+
+            /** ForwardedCall certificateValidFrom. */
+            public certificateValidFrom: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

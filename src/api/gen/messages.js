@@ -24413,6 +24413,7 @@ export const mokv = $root.mokv = (() => {
              * @interface ISubjectResponse
              * @property {mokv.v1.ISubject|null} [subject] SubjectResponse subject
              * @property {Array.<string>|null} [warnings] SubjectResponse warnings
+             * @property {boolean|null} [certificatesRevoked] SubjectResponse certificatesRevoked
              */
 
             /**
@@ -24448,6 +24449,14 @@ export const mokv = $root.mokv = (() => {
             SubjectResponse.prototype.warnings = $util.emptyArray;
 
             /**
+             * SubjectResponse certificatesRevoked.
+             * @member {boolean} certificatesRevoked
+             * @memberof mokv.v1.SubjectResponse
+             * @instance
+             */
+            SubjectResponse.prototype.certificatesRevoked = false;
+
+            /**
              * Creates a new SubjectResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SubjectResponse
@@ -24480,6 +24489,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                if (message.certificatesRevoked != null && Object.hasOwnProperty.call(message, "certificatesRevoked"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.certificatesRevoked);
                 return writer;
             };
 
@@ -24525,6 +24536,10 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.string());
+                            break;
+                        }
+                    case 9: {
+                            message.certificatesRevoked = reader.bool();
                             break;
                         }
                     default:
@@ -25219,6 +25234,1009 @@ export const mokv = $root.mokv = (() => {
             };
 
             return TokenResponse;
+        })();
+
+        v1.Revocation = (function() {
+
+            /**
+             * Properties of a Revocation.
+             * @memberof mokv.v1
+             * @interface IRevocation
+             * @property {string|null} [serial] Revocation serial
+             * @property {string|null} [user] Revocation user
+             * @property {number|null} [revokedMs] Revocation revokedMs
+             * @property {number|null} [expiresMs] Revocation expiresMs
+             */
+
+            /**
+             * Constructs a new Revocation.
+             * @memberof mokv.v1
+             * @classdesc Represents a Revocation.
+             * @implements IRevocation
+             * @constructor
+             * @param {mokv.v1.IRevocation=} [properties] Properties to set
+             */
+            function Revocation(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Revocation serial.
+             * @member {string} serial
+             * @memberof mokv.v1.Revocation
+             * @instance
+             */
+            Revocation.prototype.serial = "";
+
+            /**
+             * Revocation user.
+             * @member {string} user
+             * @memberof mokv.v1.Revocation
+             * @instance
+             */
+            Revocation.prototype.user = "";
+
+            /**
+             * Revocation revokedMs.
+             * @member {number} revokedMs
+             * @memberof mokv.v1.Revocation
+             * @instance
+             */
+            Revocation.prototype.revokedMs = 0;
+
+            /**
+             * Revocation expiresMs.
+             * @member {number} expiresMs
+             * @memberof mokv.v1.Revocation
+             * @instance
+             */
+            Revocation.prototype.expiresMs = 0;
+
+            /**
+             * Creates a new Revocation instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Revocation
+             * @static
+             * @param {mokv.v1.IRevocation=} [properties] Properties to set
+             * @returns {mokv.v1.Revocation} Revocation instance
+             */
+            Revocation.create = function create(properties) {
+                return new Revocation(properties);
+            };
+
+            /**
+             * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.Revocation.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Revocation
+             * @static
+             * @param {mokv.v1.IRevocation} message Revocation message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Revocation.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.user);
+                if (message.revokedMs != null && Object.hasOwnProperty.call(message, "revokedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revokedMs);
+                if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a Revocation message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Revocation
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Revocation} Revocation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Revocation.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Revocation();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.serial = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.revokedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.expiresMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Revocation;
+        })();
+
+        v1.RevocationTarget = (function() {
+
+            /**
+             * Properties of a RevocationTarget.
+             * @memberof mokv.v1
+             * @interface IRevocationTarget
+             * @property {string|null} [user] RevocationTarget user
+             * @property {string|null} [serial] RevocationTarget serial
+             * @property {string|null} [certificate] RevocationTarget certificate
+             * @property {string|null} [clusterId] RevocationTarget clusterId
+             * @property {boolean|null} [maySkip] RevocationTarget maySkip
+             */
+
+            /**
+             * Constructs a new RevocationTarget.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevocationTarget.
+             * @implements IRevocationTarget
+             * @constructor
+             * @param {mokv.v1.IRevocationTarget=} [properties] Properties to set
+             */
+            function RevocationTarget(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevocationTarget user.
+             * @member {string} user
+             * @memberof mokv.v1.RevocationTarget
+             * @instance
+             */
+            RevocationTarget.prototype.user = "";
+
+            /**
+             * RevocationTarget serial.
+             * @member {string} serial
+             * @memberof mokv.v1.RevocationTarget
+             * @instance
+             */
+            RevocationTarget.prototype.serial = "";
+
+            /**
+             * RevocationTarget certificate.
+             * @member {string} certificate
+             * @memberof mokv.v1.RevocationTarget
+             * @instance
+             */
+            RevocationTarget.prototype.certificate = "";
+
+            /**
+             * RevocationTarget clusterId.
+             * @member {string} clusterId
+             * @memberof mokv.v1.RevocationTarget
+             * @instance
+             */
+            RevocationTarget.prototype.clusterId = "";
+
+            /**
+             * RevocationTarget maySkip.
+             * @member {boolean} maySkip
+             * @memberof mokv.v1.RevocationTarget
+             * @instance
+             */
+            RevocationTarget.prototype.maySkip = false;
+
+            /**
+             * Creates a new RevocationTarget instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevocationTarget
+             * @static
+             * @param {mokv.v1.IRevocationTarget=} [properties] Properties to set
+             * @returns {mokv.v1.RevocationTarget} RevocationTarget instance
+             */
+            RevocationTarget.create = function create(properties) {
+                return new RevocationTarget(properties);
+            };
+
+            /**
+             * Encodes the specified RevocationTarget message. Does not implicitly {@link mokv.v1.RevocationTarget.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevocationTarget
+             * @static
+             * @param {mokv.v1.IRevocationTarget} message RevocationTarget message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevocationTarget.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+                if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.serial);
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.certificate);
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.clusterId);
+                if (message.maySkip != null && Object.hasOwnProperty.call(message, "maySkip"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.maySkip);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevocationTarget message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevocationTarget
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevocationTarget} RevocationTarget
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevocationTarget.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevocationTarget();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.serial = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.certificate = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.maySkip = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevocationTarget;
+        })();
+
+        v1.RevokeCertificatesRequest = (function() {
+
+            /**
+             * Properties of a RevokeCertificatesRequest.
+             * @memberof mokv.v1
+             * @interface IRevokeCertificatesRequest
+             * @property {Array.<mokv.v1.IRevocationTarget>|null} [targets] RevokeCertificatesRequest targets
+             * @property {boolean|null} [force] RevokeCertificatesRequest force
+             */
+
+            /**
+             * Constructs a new RevokeCertificatesRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevokeCertificatesRequest.
+             * @implements IRevokeCertificatesRequest
+             * @constructor
+             * @param {mokv.v1.IRevokeCertificatesRequest=} [properties] Properties to set
+             */
+            function RevokeCertificatesRequest(properties) {
+                this.targets = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevokeCertificatesRequest targets.
+             * @member {Array.<mokv.v1.IRevocationTarget>} targets
+             * @memberof mokv.v1.RevokeCertificatesRequest
+             * @instance
+             */
+            RevokeCertificatesRequest.prototype.targets = $util.emptyArray;
+
+            /**
+             * RevokeCertificatesRequest force.
+             * @member {boolean} force
+             * @memberof mokv.v1.RevokeCertificatesRequest
+             * @instance
+             */
+            RevokeCertificatesRequest.prototype.force = false;
+
+            /**
+             * Creates a new RevokeCertificatesRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevokeCertificatesRequest
+             * @static
+             * @param {mokv.v1.IRevokeCertificatesRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RevokeCertificatesRequest} RevokeCertificatesRequest instance
+             */
+            RevokeCertificatesRequest.create = function create(properties) {
+                return new RevokeCertificatesRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RevokeCertificatesRequest message. Does not implicitly {@link mokv.v1.RevokeCertificatesRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevokeCertificatesRequest
+             * @static
+             * @param {mokv.v1.IRevokeCertificatesRequest} message RevokeCertificatesRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokeCertificatesRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.targets != null && message.targets.length)
+                    for (let i = 0; i < message.targets.length; ++i)
+                        $root.mokv.v1.RevocationTarget.encode(message.targets[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.force != null && Object.hasOwnProperty.call(message, "force"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.force);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokeCertificatesRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevokeCertificatesRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevokeCertificatesRequest} RevokeCertificatesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokeCertificatesRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevokeCertificatesRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.targets && message.targets.length))
+                                message.targets = [];
+                            message.targets.push($root.mokv.v1.RevocationTarget.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.force = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevokeCertificatesRequest;
+        })();
+
+        v1.RevokeCertificatesResponse = (function() {
+
+            /**
+             * Properties of a RevokeCertificatesResponse.
+             * @memberof mokv.v1
+             * @interface IRevokeCertificatesResponse
+             * @property {Array.<mokv.v1.RevokeCertificatesResponse.IResult>|null} [results] RevokeCertificatesResponse results
+             * @property {Array.<string>|null} [warnings] RevokeCertificatesResponse warnings
+             */
+
+            /**
+             * Constructs a new RevokeCertificatesResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevokeCertificatesResponse.
+             * @implements IRevokeCertificatesResponse
+             * @constructor
+             * @param {mokv.v1.IRevokeCertificatesResponse=} [properties] Properties to set
+             */
+            function RevokeCertificatesResponse(properties) {
+                this.results = [];
+                this.warnings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevokeCertificatesResponse results.
+             * @member {Array.<mokv.v1.RevokeCertificatesResponse.IResult>} results
+             * @memberof mokv.v1.RevokeCertificatesResponse
+             * @instance
+             */
+            RevokeCertificatesResponse.prototype.results = $util.emptyArray;
+
+            /**
+             * RevokeCertificatesResponse warnings.
+             * @member {Array.<string>} warnings
+             * @memberof mokv.v1.RevokeCertificatesResponse
+             * @instance
+             */
+            RevokeCertificatesResponse.prototype.warnings = $util.emptyArray;
+
+            /**
+             * Creates a new RevokeCertificatesResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevokeCertificatesResponse
+             * @static
+             * @param {mokv.v1.IRevokeCertificatesResponse=} [properties] Properties to set
+             * @returns {mokv.v1.RevokeCertificatesResponse} RevokeCertificatesResponse instance
+             */
+            RevokeCertificatesResponse.create = function create(properties) {
+                return new RevokeCertificatesResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RevokeCertificatesResponse message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevokeCertificatesResponse
+             * @static
+             * @param {mokv.v1.IRevokeCertificatesResponse} message RevokeCertificatesResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokeCertificatesResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.results != null && message.results.length)
+                    for (let i = 0; i < message.results.length; ++i)
+                        $root.mokv.v1.RevokeCertificatesResponse.Result.encode(message.results[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokeCertificatesResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevokeCertificatesResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevokeCertificatesResponse} RevokeCertificatesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokeCertificatesResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevokeCertificatesResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.results && message.results.length))
+                                message.results = [];
+                            message.results.push($root.mokv.v1.RevokeCertificatesResponse.Result.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            RevokeCertificatesResponse.Result = (function() {
+
+                /**
+                 * Properties of a Result.
+                 * @memberof mokv.v1.RevokeCertificatesResponse
+                 * @interface IResult
+                 * @property {Array.<mokv.v1.IRevocation>|null} [revocations] Result revocations
+                 * @property {string|null} [refusal] Result refusal
+                 * @property {string|null} [hint] Result hint
+                 */
+
+                /**
+                 * Constructs a new Result.
+                 * @memberof mokv.v1.RevokeCertificatesResponse
+                 * @classdesc Represents a Result.
+                 * @implements IResult
+                 * @constructor
+                 * @param {mokv.v1.RevokeCertificatesResponse.IResult=} [properties] Properties to set
+                 */
+                function Result(properties) {
+                    this.revocations = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Result revocations.
+                 * @member {Array.<mokv.v1.IRevocation>} revocations
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @instance
+                 */
+                Result.prototype.revocations = $util.emptyArray;
+
+                /**
+                 * Result refusal.
+                 * @member {string} refusal
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @instance
+                 */
+                Result.prototype.refusal = "";
+
+                /**
+                 * Result hint.
+                 * @member {string} hint
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @instance
+                 */
+                Result.prototype.hint = "";
+
+                /**
+                 * Creates a new Result instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @static
+                 * @param {mokv.v1.RevokeCertificatesResponse.IResult=} [properties] Properties to set
+                 * @returns {mokv.v1.RevokeCertificatesResponse.Result} Result instance
+                 */
+                Result.create = function create(properties) {
+                    return new Result(properties);
+                };
+
+                /**
+                 * Encodes the specified Result message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.Result.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @static
+                 * @param {mokv.v1.RevokeCertificatesResponse.IResult} message Result message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Result.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.revocations != null && message.revocations.length)
+                        for (let i = 0; i < message.revocations.length; ++i)
+                            $root.mokv.v1.Revocation.encode(message.revocations[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.refusal != null && Object.hasOwnProperty.call(message, "refusal"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.refusal);
+                    if (message.hint != null && Object.hasOwnProperty.call(message, "hint"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.hint);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Result message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.RevokeCertificatesResponse.Result
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.RevokeCertificatesResponse.Result} Result
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Result.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.RevokeCertificatesResponse.Result();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.revocations && message.revocations.length))
+                                    message.revocations = [];
+                                message.revocations.push($root.mokv.v1.Revocation.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 2: {
+                                message.refusal = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.hint = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Result;
+            })();
+
+            return RevokeCertificatesResponse;
+        })();
+
+        v1.ListRevocationsRequest = (function() {
+
+            /**
+             * Properties of a ListRevocationsRequest.
+             * @memberof mokv.v1
+             * @interface IListRevocationsRequest
+             */
+
+            /**
+             * Constructs a new ListRevocationsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListRevocationsRequest.
+             * @implements IListRevocationsRequest
+             * @constructor
+             * @param {mokv.v1.IListRevocationsRequest=} [properties] Properties to set
+             */
+            function ListRevocationsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new ListRevocationsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListRevocationsRequest
+             * @static
+             * @param {mokv.v1.IListRevocationsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ListRevocationsRequest} ListRevocationsRequest instance
+             */
+            ListRevocationsRequest.create = function create(properties) {
+                return new ListRevocationsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListRevocationsRequest message. Does not implicitly {@link mokv.v1.ListRevocationsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListRevocationsRequest
+             * @static
+             * @param {mokv.v1.IListRevocationsRequest} message ListRevocationsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListRevocationsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ListRevocationsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListRevocationsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListRevocationsRequest} ListRevocationsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListRevocationsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListRevocationsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListRevocationsRequest;
+        })();
+
+        v1.ListRevocationsResponse = (function() {
+
+            /**
+             * Properties of a ListRevocationsResponse.
+             * @memberof mokv.v1
+             * @interface IListRevocationsResponse
+             * @property {Array.<mokv.v1.IRevocation>|null} [revocations] ListRevocationsResponse revocations
+             */
+
+            /**
+             * Constructs a new ListRevocationsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListRevocationsResponse.
+             * @implements IListRevocationsResponse
+             * @constructor
+             * @param {mokv.v1.IListRevocationsResponse=} [properties] Properties to set
+             */
+            function ListRevocationsResponse(properties) {
+                this.revocations = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ListRevocationsResponse revocations.
+             * @member {Array.<mokv.v1.IRevocation>} revocations
+             * @memberof mokv.v1.ListRevocationsResponse
+             * @instance
+             */
+            ListRevocationsResponse.prototype.revocations = $util.emptyArray;
+
+            /**
+             * Creates a new ListRevocationsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListRevocationsResponse
+             * @static
+             * @param {mokv.v1.IListRevocationsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.ListRevocationsResponse} ListRevocationsResponse instance
+             */
+            ListRevocationsResponse.create = function create(properties) {
+                return new ListRevocationsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListRevocationsResponse message. Does not implicitly {@link mokv.v1.ListRevocationsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListRevocationsResponse
+             * @static
+             * @param {mokv.v1.IListRevocationsResponse} message ListRevocationsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListRevocationsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.revocations != null && message.revocations.length)
+                    for (let i = 0; i < message.revocations.length; ++i)
+                        $root.mokv.v1.Revocation.encode(message.revocations[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ListRevocationsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListRevocationsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListRevocationsResponse} ListRevocationsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListRevocationsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ListRevocationsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.revocations && message.revocations.length))
+                                message.revocations = [];
+                            message.revocations.push($root.mokv.v1.Revocation.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListRevocationsResponse;
         })();
 
         v1.MembersRequest = (function() {
@@ -37519,7 +38537,6 @@ export const mokv = $root.mokv = (() => {
                  * @memberof mokv.v1.StoredTrust
                  * @interface IRevocation
                  * @property {string|null} [serial] Revocation serial
-                 * @property {string|null} [issuer] Revocation issuer
                  * @property {string|null} [user] Revocation user
                  * @property {number|null} [revokedMs] Revocation revokedMs
                  * @property {number|null} [expiresMs] Revocation expiresMs
@@ -37547,14 +38564,6 @@ export const mokv = $root.mokv = (() => {
                  * @instance
                  */
                 Revocation.prototype.serial = "";
-
-                /**
-                 * Revocation issuer.
-                 * @member {string} issuer
-                 * @memberof mokv.v1.StoredTrust.Revocation
-                 * @instance
-                 */
-                Revocation.prototype.issuer = "";
 
                 /**
                  * Revocation user.
@@ -37610,14 +38619,12 @@ export const mokv = $root.mokv = (() => {
                         throw Error("max depth exceeded");
                     if (message.serial != null && Object.hasOwnProperty.call(message, "serial"))
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.serial);
-                    if (message.issuer != null && Object.hasOwnProperty.call(message, "issuer"))
-                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.issuer);
                     if (message.user != null && Object.hasOwnProperty.call(message, "user"))
-                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.user);
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.user);
                     if (message.revokedMs != null && Object.hasOwnProperty.call(message, "revokedMs"))
-                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.revokedMs);
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revokedMs);
                     if (message.expiresMs != null && Object.hasOwnProperty.call(message, "expiresMs"))
-                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.expiresMs);
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresMs);
                     return writer;
                 };
 
@@ -37660,18 +38667,14 @@ export const mokv = $root.mokv = (() => {
                                 break;
                             }
                         case 2: {
-                                message.issuer = reader.string();
-                                break;
-                            }
-                        case 3: {
                                 message.user = reader.string();
                                 break;
                             }
-                        case 4: {
+                        case 3: {
                                 message.revokedMs = reader.uint64();
                                 break;
                             }
-                        case 5: {
+                        case 4: {
                                 message.expiresMs = reader.uint64();
                                 break;
                             }
@@ -38652,6 +39655,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [request] ForwardedCall request
              * @property {string|null} [tokenId] ForwardedCall tokenId
              * @property {string|null} [tokenHash] ForwardedCall tokenHash
+             * @property {string|null} [certificateValidFrom] ForwardedCall certificateValidFrom
              */
 
             /**
@@ -38758,6 +39762,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.tokenHash = "";
 
             /**
+             * ForwardedCall certificateValidFrom.
+             * @member {string} certificateValidFrom
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.certificateValidFrom = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -38807,6 +39819,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.tokenId);
                 if (message.tokenHash != null && Object.hasOwnProperty.call(message, "tokenHash"))
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.tokenHash);
+                if (message.certificateValidFrom != null && Object.hasOwnProperty.call(message, "certificateValidFrom"))
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.certificateValidFrom);
                 return writer;
             };
 
@@ -38886,6 +39900,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 11: {
                             message.tokenHash = reader.string();
+                            break;
+                        }
+                    case 12: {
+                            message.certificateValidFrom = reader.string();
                             break;
                         }
                     default:

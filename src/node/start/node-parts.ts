@@ -1,7 +1,7 @@
-import { type RevokedCertificate } from '../kv/trust.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { RevokedCertificate } from '../kv/trust.ts';
 import type { ManagedNode } from '../managed/managed-node.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';

@@ -3,6 +3,7 @@ import type { ClusterFacts } from '../managed/managed-node.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { watchFiles } from '../server/access/file-watcher.ts';
+import { findRevocation } from '../server/access/users/revoked-certificates.ts';
 import type { NodeParts } from './node-parts.ts';
 
 const limits = {
@@ -17,6 +18,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
   const { config, managed, reloads } = parts;
   if (config.managed === undefined) return;
   let facts = readClusterFacts(parts);
+  let { revocations } = parts.node.subjects.trust;
   let checkedMs = 0;
   let running: Promise<void> | undefined;
   const check = (): Promise<void> => {
@@ -30,7 +32,10 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
     if (running !== undefined) return;
     const before = facts;
     facts = readClusterFacts(parts);
-    const hasChanged = JSON.stringify(before) !== JSON.stringify(facts);
+    const { trust } = parts.node.subjects;
+    const hasChanged =
+      JSON.stringify(before) !== JSON.stringify(facts) || revocations !== trust.revocations;
+    revocations = trust.revocations;
     if (hasChanged || Math.abs(Date.now() - checkedMs) >= limits.checkMs) void check();
   };
   managed.follow(() => facts);
@@ -47,7 +52,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
   await check();
 }
 
-function readClusterFacts({ config, replica, gossip, readiness }: NodeParts): ClusterFacts {
+function readClusterFacts({ config, node, replica, gossip, readiness }: NodeParts): ClusterFacts {
   const { configuration, term } = replica.status();
   const ids = configuration.servers.map(({ id }) => id);
   const known = gossip
@@ -62,5 +67,7 @@ function readClusterFacts({ config, replica, gossip, readiness }: NodeParts): Cl
       readiness.state().type === 'ready' &&
       ids.every((id) => known.some(({ name }) => name === id)),
     hasCluster: term > 0 && readiness.hasCaughtUp,
+    isRevoked: ({ serialNumber, validFrom }) =>
+      findRevocation(node.subjects, 'root', { serialNumber, valid_from: validFrom }) !== undefined,
   };
 }

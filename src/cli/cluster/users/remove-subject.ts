@@ -16,7 +16,11 @@ import {
   subjectSchema,
 } from './subject-output.ts';
 
-const limits = { leaseCommandsMax: 5 } as const;
+const limits = {
+  leaseCommandsMax: 5,
+  /** Servers truncate the list of leases at this length. */
+  listedLeasesMax: 10_000,
+} as const;
 
 export function removedUserSchema(parts: SchemaParts) {
   const { z } = parts;
@@ -73,13 +77,20 @@ export async function removeSubject(
 /** Only warns on failure, because leases must not get in the way of revoking access. */
 async function readLeases(run: Run, user: string): Promise<LeaseInfo[]> {
   const leases = await orFailure(withClient(run, (client, call) => client.leases(call)));
-  if (!(leases instanceof MokvError)) return leases.filter(({ owner }) => owner === user);
-  await printWarning(
-    run,
-    `cannot check whether ${user} has leases: ${leases.message}`,
-    "run 'mokv lease list'",
-  );
-  return [];
+  if (leases instanceof MokvError) {
+    await printWarning(
+      run,
+      `cannot check whether ${user} has leases: ${leases.message}`,
+      "run 'mokv lease list'",
+    );
+    return [];
+  }
+  if (leases.length >= limits.listedLeasesMax)
+    await printWarning(
+      run,
+      `checked only the first ${count(leases.length, 'lease')}; ${user} may own more`,
+    );
+  return leases.filter(({ owner }) => owner === user);
 }
 
 function formatQuestion(user: string, leases: readonly LeaseInfo[]): string {

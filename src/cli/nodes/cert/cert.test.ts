@@ -171,7 +171,7 @@ describe('mokv cert ca, server, peer and client', () => {
     [['server', '--host', 'a', '--host', 'b'], "option '--host <names>' cannot be repeated"],
     [
       [],
-      'cert requires a subcommand: init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
+      'cert requires a subcommand: init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, revocations, rotate-ca',
     ],
   ])('rejects %j', async (argv, message) => {
     const { exit, stdout, stderr } = await cert(argv);
@@ -250,7 +250,10 @@ describe('mokv cert revoke', () => {
     const { serial } = await inspected('alice-client.pem');
     expect(await cert(['revoke', inHome('alice-client.pem')])).toMatchObject({
       exit: 0,
-      stdout: expect.stringContaining(`revoked ${serial}\nmade ${inHome('crl.pem')}: list 1 with`),
+      stdout: expect.stringContaining(
+        `NOT ENFORCED until the nodes load it:\nrevoked ${serial}\nmade ${inHome('crl.pem')}: list 1 with`,
+      ),
+      stderr: expect.stringContaining('not revoked in the cluster'),
     });
     const again = await cert(['revoke', '0A:bc', inHome('alice-client.pem'), '--days', '7', '-j']);
     const record = JSON.parse(again.stdout);

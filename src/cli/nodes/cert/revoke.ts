@@ -77,9 +77,12 @@ async function revoke(run: Run<typeof flags>, words: readonly string[]): Promise
   }
   const directory = (dir ?? run.environment.home) && resolveCertDir(run);
   const { targets: named, tokenIds } = await readTargets(run, words, directory);
-  const isOurs = (one: Target | undefined): boolean => one !== undefined && crl instanceof LocalCrl && !crl.check(one);
+  const isOurs = (one: Target | undefined): boolean =>
+    one !== undefined && crl instanceof LocalCrl && !crl.check(one);
   // Skip an .old file that is left over from this directory's previous CA.
-  const targets = named.filter((one, at) => !one.isImplied || isOurs(one) || !isOurs(named[at - 1]));
+  const targets = named.filter(
+    (one, at) => !one.isImplied || isOurs(one) || !isOurs(named[at - 1]),
+  );
   const crlErrors = targets.map((one) => (crl instanceof MokvError ? crl : crl.check(one)));
   const outcome = await revokeInCluster(run, targets, crlErrors);
 

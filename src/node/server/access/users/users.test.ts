@@ -318,7 +318,7 @@ describe('an open watch', () => {
     });
     await until('the watch', () => server.node.listeners.size > 0 || undefined);
     await call(root, accessService.removeSubject, { name: 'bob' });
-    expect((await ended).details).toMatch(/^user "bob" (was removed|may not)/);
+    expect((await ended).details).toMatch(/"bob" (has been revoked|may not)/);
     await until('only root to be connected', () => server.connections === 1 || undefined);
   });
 });

@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import {
+  noSubjects,
+  readSubject,
+  type Subject,
+  type Subjects,
+  withRestoredAccess,
+} from '../../kv/subjects.ts';
+import type { RevokedCertificate } from '../../kv/trust.ts';
+import { findRevocation } from '../access/users/revoked-certificates.ts';
+import { planRevocations, revokeDroppedUsers } from './revocation-changes.ts';
+
+const hourMs = 3600_000;
+const allOf = (user: string, revokedMs: number): RevokedCertificate => ({
+  serial: '',
+  user,
+  revokedMs,
+  expiresMs: 0,
+});
+
+function restore(
+  before: Subjects,
+  subjects: Subject[],
+  revocations: RevokedCertificate[] = [],
+): Subjects {
+  const access = { subjects: { subjects, loginKey: '' }, trust: { revocations } };
+  return withRestoredAccess(before, revokeDroppedUsers(before, access, 9 * hourMs));
+}
+
+describe('a restore with users', () => {
+  const sam = readSubject({ name: 'sam', createdMs: 2, certificates: [{ serial: '0A' }] });
+  const otherSam = readSubject({ name: 'sam', createdMs: 1 });
+  const certificate = { serialNumber: '0A', valid_from: new Date(5 * hourMs).toUTCString() };
+  const isRevoked = (state: Subjects): boolean =>
+    findRevocation(state, 'sam', certificate) !== undefined;
+
+  it('revokes the certificates of dropped users, until a newer backup brings them back', () => {
+    const dropped = restore(restore(noSubjects, [sam]), []);
+    expect([dropped, restore(dropped, [sam])].map(isRevoked)).toEqual([true, false]);
+  });
+
+  it('revokes those of a user who is replaced by a namesake, if that one was removed', () => {
+    const before = [restore(noSubjects, [sam], [allOf('sam', hourMs)]), restore(noSubjects, [sam])];
+    expect(before.map((state) => isRevoked(restore(state, [otherSam])))).toEqual([true, false]);
+  });
+
+  it('does not replace a revocation with an older one', () => {
+    const before = restore(noSubjects, [], [allOf('sam', 6 * hourMs)]);
+    expect(isRevoked(restore(before, [], [allOf('sam', hourMs)]))).toBe(true);
+  });
+});
+
+describe('adding a revocation', () => {
+  const expired = { serial: '0A', user: 'sam', revokedMs: 1, expiresMs: 2 };
+  const plan = (names: number, isInFile = (name: string): boolean => name === 'u0') => {
+    const present = [expired, ...Array.from({ length: names }, (_, at) => allOf(`u${at}`, at))];
+    const state = {
+      subjects: restore(noSubjects, [], present),
+      policy: { isInFile },
+      timeMs: hourMs,
+    };
+    return planRevocations(state, [allOf('new', hourMs)]);
+  };
+
+  it('prunes expired entries only from a long list', () => {
+    expect([plan(10), plan(1000)].map(({ trust }) => trust.removeRevocations)).toEqual([
+      [],
+      ['0A sam'],
+    ]);
+  });
+
+  it('to a full list drops the oldest entry of a name that is not in use, and says so', () => {
+    expect(plan(20_000)).toMatchObject({
+      trust: { removeRevocations: ['0A sam', ' u1'] },
+      notes: [expect.stringContaining('(u1)')],
+      isOverLimit: false,
+    });
+    expect(plan(20_000, () => true).isOverLimit).toBe(true);
+  });
+});
