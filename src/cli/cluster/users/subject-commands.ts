@@ -71,6 +71,10 @@ export function subjectCommands(kind: Kind, example: string) {
         : 'Remove a user, revoke its certificates and tokens, and close its connections.',
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
+      ...(!isRole && {
+        notes:
+          "Older versions did not revoke certificates. Before reusing the name of a user\nthat they removed, run 'mokv cert revoke --user NAME --force'.",
+      }),
       flags: confirmFlags,
       schema: isRole ? subjectSchema : removedUserSchema,
       action: (run, name: string) => removeSubject(run, kind, name),

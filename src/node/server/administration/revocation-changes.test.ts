@@ -56,7 +56,7 @@ describe('adding a revocation', () => {
     const present = [expired, ...Array.from({ length: names }, (_, at) => allOf(`u${at}`, at))];
     const state = {
       subjects: restore(noSubjects, [], present),
-      policy: { isInFile },
+      policy: { isInFile, allowsCluster: () => false },
       timeMs: hourMs,
     };
     return planRevocations(state, [allOf('new', hourMs)]);
