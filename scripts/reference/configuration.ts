@@ -15,7 +15,7 @@ This page lists all node settings and the [client environment variables](#client
 
 ## Setting a key
 
-Each setting can be specified in three ways, listed from highest to lowest precedence:
+Each setting can be specified in four ways, listed from highest to lowest precedence:
 
 ${table(
   ['Source', 'Example'],
@@ -23,6 +23,7 @@ ${table(
     ['Command-line flag', '`--rpc-port 8500`'],
     ['Environment variable', '`MOKV_RPC_PORT=8500`'],
     ['YAML config file', '`rpc-port: 8500`'],
+    ['[Remembered](../running/certificates.md#remembered-settings)', '`mokv init --rpc-port 8500`'],
   ],
 )}
 

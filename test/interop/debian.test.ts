@@ -254,7 +254,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
   it('get new certificates and a new CA without a restart or a failed write', async () => {
     const before = await mainPids();
     const peers = await onAll('cat /etc/mokv/certs/peer.pem');
-    await read('running/certificates.md#Renew the certificates');
+    await read('running/own-ca.md#Renew the certificates');
     const renewed = await onAll('cat /etc/mokv/certs/peer.pem');
     expect(renewed.filter((peer) => peers.includes(peer))).toEqual([]);
     const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');

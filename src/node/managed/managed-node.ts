@@ -103,8 +103,11 @@ export class ManagedNode {
   async check(): Promise<void> {
     const { log, alarms } = this.#options;
     try {
-      if (await this.#withFile((managed, file) => this.#reissue(managed, file)))
-        await this.#reload();
+      const hasChanged = await this.#withFile(async (managed, file) => {
+        const isConverted = this.#wasRemembering === false && isRemembering(file);
+        return (await this.#reissue(managed, file)) || isConverted;
+      });
+      if (hasChanged) await this.#reload();
       alarms.clear('renewal-failed');
     } catch (error) {
       alarms.raise({

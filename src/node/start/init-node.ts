@@ -9,6 +9,7 @@ import { describeSource } from '../config/config-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { isClustered } from '../config/managed-config.ts';
 import {
+  isRemembering,
   type ManagedFile,
   managedFileIn,
   readManagedFile,
@@ -24,6 +25,8 @@ import { checkPathsAndAddresses, prepareStart } from './prepare-start.ts';
 
 export interface InitResult {
   readonly hasNewAuthority: boolean;
+  /** Whether the directory held an existing node's certificates, but not yet its settings. */
+  readonly isConversion: boolean;
   readonly hasData: boolean;
   readonly file: ManagedFile;
 }
@@ -60,7 +63,12 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
     await (before ? writeManagedFile(directory, before) : rm(managedFileIn(directory)));
     throw error;
   });
-  return { hasNewAuthority, hasData, file };
+  return {
+    hasNewAuthority,
+    isConversion: !hasNewAuthority && !isRemembering(before),
+    hasData,
+    file,
+  };
 }
 
 /** Returns the name that an existing node was started with, according to its data or its peer certificate. */

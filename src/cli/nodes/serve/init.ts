@@ -60,7 +60,8 @@ async function init(run: LocalRun<typeof initFlags>): Promise<void> {
   const loaded = await loadWithExistingName(run, flags);
   const result = await initNode(loaded, createWarningPrinter(run));
   const isRunning = await awaitConversion(directory, result);
-  const { nodeName, dataDir } = loaded.config;
+  // A running node has added the flags that it was started with.
+  const { nodeName, dataDir } = (await loadNodeConfig(run, flags)).config;
   await printResult(run, {
     lines: [
       `OK ${nodeName} manages its certificates in ${directory}${result.hasNewAuthority ? ', with a new CA' : ''}`,
@@ -114,11 +115,8 @@ async function loadWithExistingName(run: LocalRun, flags: Flags): Promise<Loaded
 }
 
 /** Resolves with whether a running node has just become managed, so that a following `mokv invite` finds it ready. */
-async function awaitConversion(
-  directory: string,
-  { hasData, hasNewAuthority, file }: InitResult,
-): Promise<boolean> {
-  if (!hasData || hasNewAuthority || file.hadData) return false;
+async function awaitConversion(directory: string, { isConversion }: InitResult): Promise<boolean> {
+  if (!isConversion) return false;
   for (let waitedMs = 0; waitedMs < limits.noticeMs; waitedMs += limits.pollMs) {
     await delay(limits.pollMs);
     if ((await readManagedFile(directory))?.hadData) return true;

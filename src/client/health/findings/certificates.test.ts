@@ -72,3 +72,34 @@ it('warns once about an expiring CA, and about rejected files', () => {
     'the peer certificate files on n2 were rejected; the previous ones remain active: key a does not match certificate b',
   ]);
 });
+
+function findingsOf(status: mokv.v1.IStatusResponse) {
+  const node = mokv.v1.StatusResponse.create({ ...status, servers: [{ id: 'n1' }] });
+  return [
+    ...certificateFindings(
+      assess({ now, pool: undefined, status: node, nodes: new Map([['n1', node]]) }),
+    ),
+  ];
+}
+
+function expiringIn(days: number, use: string, managed: boolean) {
+  return findingsOf({ certificates: [{ use, managed, expiryMs: now + days * 86_400_000 }] });
+}
+
+it("announces a CA's last year, without making an unmanaged cluster unhealthy", () => {
+  expect(expiringIn(366, 'ca', true)).toEqual([]);
+  expect(expiringIn(364, 'ca', true)).toMatchObject([{ code: 'ca-expiring', severity: 'warning' }]);
+  expect(expiringIn(364, 'ca', false)).toMatchObject([{ severity: 'notice' }]);
+  expect(expiringIn(3, 'ca', true)).toMatchObject([{ code: 'certificate-expiring' }]);
+});
+
+it('suggests manual renewal only for an unmanaged certificate', () => {
+  expect(expiringIn(3, 'peer', false)[0]?.fix).toContain('mokv cert renew');
+  expect(expiringIn(3, 'peer', true)[0]?.fix).toContain('renews it automatically');
+});
+
+it('reports a localhost certificate on a network address as a notice', () => {
+  expect(findingsOf({ uncoveredHost: '10.0.0.1' })).toMatchObject([
+    { severity: 'notice', fix: expect.stringContaining('--host 10.0.0.1') },
+  ]);
+});
