@@ -31,6 +31,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'cli/nodes/serve.ts': ['**'],
   'cli/nodes/serve/': ['**'],
   'cli/nodes/data/': ['**'],
+  'cli/nodes/cert/rotate-ca.ts': ['{shared,pki,cli}/**', 'node/config/managed-file.ts'],
 
   // Deterministic core modules. Lint rules in biome.json ban clocks, timers and promises here.
   'node/raft/': ['shared/**'],

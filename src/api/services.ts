@@ -101,6 +101,21 @@ export const accessService = {
     mokv.v1.SetPolicyRequest,
     mokv.v1.SetPolicyResponse,
   ),
+  getRotation: method(
+    '/mokv.v1.Access/GetRotation',
+    mokv.v1.GetRotationRequest,
+    mokv.v1.RotationStatus,
+  ),
+  advanceRotation: method(
+    '/mokv.v1.Access/AdvanceRotation',
+    mokv.v1.RotationRequest,
+    mokv.v1.RotationResponse,
+  ),
+  installAuthority: method(
+    '/mokv.v1.Access/InstallAuthority',
+    mokv.v1.RotationRequest,
+    mokv.v1.RotationResponse,
+  ),
   listSubjects: method(
     '/mokv.v1.Access/ListSubjects',
     mokv.v1.ListSubjectsRequest,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readPemFile } from '../shared/files/small-file.ts';
 import { parsePrivateKey } from '../shared/formats/pem.ts';
 import { type LoadedAuthority, loadAuthority } from './authority.ts';
-import { authorityBase, certificatePaths, isPresent } from './certificate-files.ts';
+import { authorityBase, certificatePaths, isPresent, readAuthority } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';
 
 /**
@@ -26,6 +26,11 @@ export function rotationDirectory(directory: string): string {
 
 export function rotationPaths(directory: string, base: 'old' | 'new') {
   return certificatePaths({ directory: rotationDirectory(directory), base });
+}
+
+/** An empty file that a managed node creates once every member trusts the new CA. */
+export function trustedMarkerPath(directory: string): string {
+  return join(rotationDirectory(directory), 'trusted');
 }
 
 export function authorityPaths(directory: string) {
@@ -66,5 +71,16 @@ export async function readOtherAuthority(directory: string): Promise<LoadedAutho
   if (rotation === undefined) return undefined;
   const { certificate, key } = rotationPaths(directory, rotation.step === 'trust' ? 'new' : 'old');
   if (!(await isPresent(key))) return undefined;
+  return loadAuthority(await readPemFile(certificate), await readPemFile(key));
+}
+
+/**
+ * Loads the CA that signs user certificates. In a managed cluster's rotation, users switch to the new CA one step before
+ * the nodes, so that they need only one new access file.
+ */
+export async function readUserAuthority(directory: string): Promise<LoadedAuthority> {
+  const { certificate, key } = rotationPaths(directory, 'new');
+  if (!(await isPresent(trustedMarkerPath(directory))) || !(await isPresent(key)))
+    return readAuthority(directory);
   return loadAuthority(await readPemFile(certificate), await readPemFile(key));
 }

@@ -1,6 +1,7 @@
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { createAuthority } from './authority.ts';
+import { type CertificateWithKey, createAuthority } from './authority.ts';
 import {
   authorityPaths,
   findCertificateForKey,
@@ -25,17 +26,29 @@ import { findCandidates, renewCertificates } from './renewal.ts';
 
 const limits = { crlValidityMs: 365 * 86_400_000 } as const;
 
+export function createNextAuthority(now: Date): Promise<CertificateWithKey> {
+  // Include the date to distinguish the old and new CAs in messages.
+  const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
+  return createAuthority({ ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] }, now);
+}
+
 /**
  * CA rotation step 1: creates the new CA and adds it to every `ca.pem`. Works even if the old CA key is lost. Like the
  * other steps, resolves with the files it wrote.
  */
 export async function trustNewAuthority(directory: string, now: Date): Promise<string[]> {
-  const rotation = (await readRotation(directory)) ?? (await beginRotation(directory, now));
+  const rotation =
+    (await readRotation(directory)) ??
+    (await beginRotation(directory, await createNextAuthority(now)));
   const others = await trustedCasExcept(rotation.new, directory);
   return publishAuthorities(directory, [...others, rotation.new]);
 }
 
-async function beginRotation(directory: string, now: Date): Promise<Rotation> {
+/** Saves the current and the new CA in the rotation directory. */
+export async function beginRotation(
+  directory: string,
+  pair: CertificateWithKey,
+): Promise<Rotation> {
   const { certificate, key } = authorityPaths(directory);
   const trusted = await readCertificates(certificate);
   const signer = await findCertificateForKey(trusted, key);
@@ -50,11 +63,8 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
     ifPresent: 'refuse',
   });
   if (signer !== undefined) await copyKey(key, kept.key);
-  // Include the date to distinguish the old and new CAs in messages.
-  const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
-  const profile = { ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] } as const;
   const place = { directory: rotationDirectory(directory), base: 'new' };
-  await writeCertificateAndKey(place, await createAuthority(profile, now), 'refuse');
+  await writeCertificateAndKey(place, pair, 'refuse');
   const [next] = await readCertificates(rotationPaths(directory, 'new').certificate);
   return { step: 'trust', old, new: next };
 }
@@ -62,9 +72,13 @@ async function beginRotation(directory: string, now: Date): Promise<Rotation> {
 /** CA rotation step 2: switches signing to the new CA and reissues the old CA's certificates. */
 export async function issueFromNewAuthority(directory: string, now: Date): Promise<string[]> {
   const made = await trustNewAuthority(directory, now);
-  await copyKey(rotationPaths(directory, 'new').key, authorityPaths(directory).key);
+  await signWithNewAuthority(directory);
   const renewals = await renewCertificates(renewAllRequest(directory, now));
   return [...made, ...renewals.filter(({ state }) => state === 'renewed').map(({ path }) => path)];
+}
+
+export function signWithNewAuthority(directory: string): Promise<void> {
+  return copyKey(rotationPaths(directory, 'new').key, authorityPaths(directory).key);
 }
 
 /** Rejects with CONFIG if an interrupted `issue` step left certificates from the old CA. */
@@ -86,7 +100,7 @@ export async function rejectOldCertificates(
 /** CA rotation step 3: removes the old CA from every `ca.pem` and `crl.pem`, and deletes its key. */
 export async function dropOldAuthority(
   directory: string,
-  { old }: Rotation,
+  { old }: Pick<Rotation, 'old'>,
   now: Date,
 ): Promise<string[]> {
   const made: string[] = [];
@@ -136,6 +150,11 @@ async function copyKey(from: string, path: string): Promise<void> {
  */
 async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
+  // A crash while ca-key.pem was being written leaves a copy in a temporary file.
+  const copies = (await readdir(directory)).filter((name) =>
+    /^\.ca-key\.pem\.\w+\.tmp$/.test(name),
+  );
+  for (const name of copies) await rm(join(directory, name), { force: true });
   for (const path of [old.key, next.key, next.certificate, old.certificate])
     await rm(path, { force: true });
   await rm(rotationDirectory(directory), { recursive: true, force: true });

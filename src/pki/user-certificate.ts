@@ -40,6 +40,6 @@ export async function signUserCertificate(
 }
 
 /** Identifies a CA in certificate records. Abbreviated, because the records count toward the size limit for users. */
-function issuerId({ fingerprint256 }: X509Certificate): string {
+export function issuerId({ fingerprint256 }: X509Certificate): string {
   return fingerprint256.replaceAll(':', '').slice(0, 16);
 }

@@ -8520,6 +8520,234 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyResponse;
         }
 
+        /** Properties of a GetRotationRequest. */
+        interface IGetRotationRequest {
+        }
+
+        /** Represents a GetRotationRequest. */
+        class GetRotationRequest implements IGetRotationRequest {
+
+            /**
+             * Constructs a new GetRotationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IGetRotationRequest);
+
+            /**
+             * Creates a new GetRotationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetRotationRequest instance
+             */
+            public static create(properties?: mokv.v1.IGetRotationRequest): mokv.v1.GetRotationRequest;
+
+            /**
+             * Encodes the specified GetRotationRequest message. Does not implicitly {@link mokv.v1.GetRotationRequest.verify|verify} messages.
+             * @param message GetRotationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IGetRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetRotationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns GetRotationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetRotationRequest;
+        }
+
+        /** Properties of a RotationStatus. */
+        interface IRotationStatus {
+
+            /** RotationStatus step */
+            step?: (string|null);
+
+            /** RotationStatus certificate */
+            certificate?: (string|null);
+
+            /** RotationStatus trustedMs */
+            trustedMs?: (number|null);
+
+            /** RotationStatus nodeId */
+            nodeId?: (string|null);
+
+            /** RotationStatus signerFingerprint */
+            signerFingerprint?: (string|null);
+
+            /** RotationStatus failure */
+            failure?: (string|null);
+
+            /** RotationStatus oldConnections */
+            oldConnections?: (string[]|null);
+
+            /** RotationStatus oldFingerprint */
+            oldFingerprint?: (string|null);
+        }
+
+        /** Represents a RotationStatus. */
+        class RotationStatus implements IRotationStatus {
+
+            /**
+             * Constructs a new RotationStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRotationStatus);
+
+            /** RotationStatus step. */
+            public step: string;
+
+            /** RotationStatus certificate. */
+            public certificate: string;
+
+            /** RotationStatus trustedMs. */
+            public trustedMs: number;
+
+            /** RotationStatus nodeId. */
+            public nodeId: string;
+
+            /** RotationStatus signerFingerprint. */
+            public signerFingerprint: string;
+
+            /** RotationStatus failure. */
+            public failure: string;
+
+            /** RotationStatus oldConnections. */
+            public oldConnections: string[];
+
+            /** RotationStatus oldFingerprint. */
+            public oldFingerprint: string;
+
+            /**
+             * Creates a new RotationStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RotationStatus instance
+             */
+            public static create(properties?: mokv.v1.IRotationStatus): mokv.v1.RotationStatus;
+
+            /**
+             * Encodes the specified RotationStatus message. Does not implicitly {@link mokv.v1.RotationStatus.verify|verify} messages.
+             * @param message RotationStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRotationStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RotationStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RotationStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationStatus;
+        }
+
+        /** Properties of a RotationRequest. */
+        interface IRotationRequest {
+
+            /** RotationRequest step */
+            step?: (string|null);
+
+            /** RotationRequest certificate */
+            certificate?: (string|null);
+
+            /** RotationRequest key */
+            key?: (string|null);
+        }
+
+        /** Represents a RotationRequest. */
+        class RotationRequest implements IRotationRequest {
+
+            /**
+             * Constructs a new RotationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRotationRequest);
+
+            /** RotationRequest step. */
+            public step: string;
+
+            /** RotationRequest certificate. */
+            public certificate: string;
+
+            /** RotationRequest key. */
+            public key: string;
+
+            /**
+             * Creates a new RotationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RotationRequest instance
+             */
+            public static create(properties?: mokv.v1.IRotationRequest): mokv.v1.RotationRequest;
+
+            /**
+             * Encodes the specified RotationRequest message. Does not implicitly {@link mokv.v1.RotationRequest.verify|verify} messages.
+             * @param message RotationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RotationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RotationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationRequest;
+        }
+
+        /** Properties of a RotationResponse. */
+        interface IRotationResponse {
+
+            /** RotationResponse canceledInvitations */
+            canceledInvitations?: (number|null);
+        }
+
+        /** Represents a RotationResponse. */
+        class RotationResponse implements IRotationResponse {
+
+            /**
+             * Constructs a new RotationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRotationResponse);
+
+            /** RotationResponse canceledInvitations. */
+            public canceledInvitations: number;
+
+            /**
+             * Creates a new RotationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RotationResponse instance
+             */
+            public static create(properties?: mokv.v1.IRotationResponse): mokv.v1.RotationResponse;
+
+            /**
+             * Encodes the specified RotationResponse message. Does not implicitly {@link mokv.v1.RotationResponse.verify|verify} messages.
+             * @param message RotationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRotationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RotationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RotationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationResponse;
+        }
+
         /** Properties of a Subject. */
         interface ISubject {
 
@@ -14399,6 +14627,9 @@ export namespace mokv {
 
             /** StoredTrust removePendingVoters */
             removePendingVoters?: (string[]|null);
+
+            /** StoredTrust rotation */
+            rotation?: (mokv.v1.StoredTrust.IRotation|null);
         }
 
         /** Represents a StoredTrust. */
@@ -14434,6 +14665,9 @@ export namespace mokv {
             /** StoredTrust removePendingVoters. */
             public removePendingVoters: string[];
 
+            /** StoredTrust rotation. */
+            public rotation?: (mokv.v1.StoredTrust.IRotation|null);
+
             /**
              * Creates a new StoredTrust instance using the specified properties.
              * @param [properties] Properties to set
@@ -14461,6 +14695,69 @@ export namespace mokv {
         }
 
         namespace StoredTrust {
+
+            /** Properties of a Rotation. */
+            interface IRotation {
+
+                /** Rotation step */
+                step?: (string|null);
+
+                /** Rotation certificate */
+                certificate?: (string|null);
+
+                /** Rotation trustedMs */
+                trustedMs?: (number|null);
+
+                /** Rotation oldFingerprint */
+                oldFingerprint?: (string|null);
+            }
+
+            /** Represents a Rotation. */
+            class Rotation implements IRotation {
+
+                /**
+                 * Constructs a new Rotation.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IRotation);
+
+                /** Rotation step. */
+                public step: string;
+
+                /** Rotation certificate. */
+                public certificate: string;
+
+                /** Rotation trustedMs. */
+                public trustedMs: number;
+
+                /** Rotation oldFingerprint. */
+                public oldFingerprint: string;
+
+                /**
+                 * Creates a new Rotation instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Rotation instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IRotation): mokv.v1.StoredTrust.Rotation;
+
+                /**
+                 * Encodes the specified Rotation message. Does not implicitly {@link mokv.v1.StoredTrust.Rotation.verify|verify} messages.
+                 * @param message Rotation message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Rotation message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Rotation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Rotation;
+            }
 
             /** Properties of a Revocation. */
             interface IRevocation {

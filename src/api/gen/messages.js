@@ -22727,6 +22727,606 @@ export const mokv = $root.mokv = (() => {
             return SetPolicyResponse;
         })();
 
+        v1.GetRotationRequest = (function() {
+
+            /**
+             * Properties of a GetRotationRequest.
+             * @memberof mokv.v1
+             * @interface IGetRotationRequest
+             */
+
+            /**
+             * Constructs a new GetRotationRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a GetRotationRequest.
+             * @implements IGetRotationRequest
+             * @constructor
+             * @param {mokv.v1.IGetRotationRequest=} [properties] Properties to set
+             */
+            function GetRotationRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new GetRotationRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.GetRotationRequest
+             * @static
+             * @param {mokv.v1.IGetRotationRequest=} [properties] Properties to set
+             * @returns {mokv.v1.GetRotationRequest} GetRotationRequest instance
+             */
+            GetRotationRequest.create = function create(properties) {
+                return new GetRotationRequest(properties);
+            };
+
+            /**
+             * Encodes the specified GetRotationRequest message. Does not implicitly {@link mokv.v1.GetRotationRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.GetRotationRequest
+             * @static
+             * @param {mokv.v1.IGetRotationRequest} message GetRotationRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GetRotationRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a GetRotationRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.GetRotationRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.GetRotationRequest} GetRotationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GetRotationRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.GetRotationRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return GetRotationRequest;
+        })();
+
+        v1.RotationStatus = (function() {
+
+            /**
+             * Properties of a RotationStatus.
+             * @memberof mokv.v1
+             * @interface IRotationStatus
+             * @property {string|null} [step] RotationStatus step
+             * @property {string|null} [certificate] RotationStatus certificate
+             * @property {number|null} [trustedMs] RotationStatus trustedMs
+             * @property {string|null} [nodeId] RotationStatus nodeId
+             * @property {string|null} [signerFingerprint] RotationStatus signerFingerprint
+             * @property {string|null} [failure] RotationStatus failure
+             * @property {Array.<string>|null} [oldConnections] RotationStatus oldConnections
+             * @property {string|null} [oldFingerprint] RotationStatus oldFingerprint
+             */
+
+            /**
+             * Constructs a new RotationStatus.
+             * @memberof mokv.v1
+             * @classdesc Represents a RotationStatus.
+             * @implements IRotationStatus
+             * @constructor
+             * @param {mokv.v1.IRotationStatus=} [properties] Properties to set
+             */
+            function RotationStatus(properties) {
+                this.oldConnections = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RotationStatus step.
+             * @member {string} step
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.step = "";
+
+            /**
+             * RotationStatus certificate.
+             * @member {string} certificate
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.certificate = "";
+
+            /**
+             * RotationStatus trustedMs.
+             * @member {number} trustedMs
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.trustedMs = 0;
+
+            /**
+             * RotationStatus nodeId.
+             * @member {string} nodeId
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.nodeId = "";
+
+            /**
+             * RotationStatus signerFingerprint.
+             * @member {string} signerFingerprint
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.signerFingerprint = "";
+
+            /**
+             * RotationStatus failure.
+             * @member {string} failure
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.failure = "";
+
+            /**
+             * RotationStatus oldConnections.
+             * @member {Array.<string>} oldConnections
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.oldConnections = $util.emptyArray;
+
+            /**
+             * RotationStatus oldFingerprint.
+             * @member {string} oldFingerprint
+             * @memberof mokv.v1.RotationStatus
+             * @instance
+             */
+            RotationStatus.prototype.oldFingerprint = "";
+
+            /**
+             * Creates a new RotationStatus instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RotationStatus
+             * @static
+             * @param {mokv.v1.IRotationStatus=} [properties] Properties to set
+             * @returns {mokv.v1.RotationStatus} RotationStatus instance
+             */
+            RotationStatus.create = function create(properties) {
+                return new RotationStatus(properties);
+            };
+
+            /**
+             * Encodes the specified RotationStatus message. Does not implicitly {@link mokv.v1.RotationStatus.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RotationStatus
+             * @static
+             * @param {mokv.v1.IRotationStatus} message RotationStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RotationStatus.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.step);
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.certificate);
+                if (message.trustedMs != null && Object.hasOwnProperty.call(message, "trustedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.trustedMs);
+                if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.nodeId);
+                if (message.signerFingerprint != null && Object.hasOwnProperty.call(message, "signerFingerprint"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.signerFingerprint);
+                if (message.failure != null && Object.hasOwnProperty.call(message, "failure"))
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.failure);
+                if (message.oldConnections != null && message.oldConnections.length)
+                    for (let i = 0; i < message.oldConnections.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.oldConnections[i]);
+                if (message.oldFingerprint != null && Object.hasOwnProperty.call(message, "oldFingerprint"))
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.oldFingerprint);
+                return writer;
+            };
+
+            /**
+             * Decodes a RotationStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RotationStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RotationStatus} RotationStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RotationStatus.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RotationStatus();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.step = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.certificate = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.trustedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.nodeId = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.signerFingerprint = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.failure = reader.string();
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.oldConnections && message.oldConnections.length))
+                                message.oldConnections = [];
+                            message.oldConnections.push(reader.string());
+                            break;
+                        }
+                    case 8: {
+                            message.oldFingerprint = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RotationStatus;
+        })();
+
+        v1.RotationRequest = (function() {
+
+            /**
+             * Properties of a RotationRequest.
+             * @memberof mokv.v1
+             * @interface IRotationRequest
+             * @property {string|null} [step] RotationRequest step
+             * @property {string|null} [certificate] RotationRequest certificate
+             * @property {string|null} [key] RotationRequest key
+             */
+
+            /**
+             * Constructs a new RotationRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RotationRequest.
+             * @implements IRotationRequest
+             * @constructor
+             * @param {mokv.v1.IRotationRequest=} [properties] Properties to set
+             */
+            function RotationRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RotationRequest step.
+             * @member {string} step
+             * @memberof mokv.v1.RotationRequest
+             * @instance
+             */
+            RotationRequest.prototype.step = "";
+
+            /**
+             * RotationRequest certificate.
+             * @member {string} certificate
+             * @memberof mokv.v1.RotationRequest
+             * @instance
+             */
+            RotationRequest.prototype.certificate = "";
+
+            /**
+             * RotationRequest key.
+             * @member {string} key
+             * @memberof mokv.v1.RotationRequest
+             * @instance
+             */
+            RotationRequest.prototype.key = "";
+
+            /**
+             * Creates a new RotationRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RotationRequest
+             * @static
+             * @param {mokv.v1.IRotationRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RotationRequest} RotationRequest instance
+             */
+            RotationRequest.create = function create(properties) {
+                return new RotationRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RotationRequest message. Does not implicitly {@link mokv.v1.RotationRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RotationRequest
+             * @static
+             * @param {mokv.v1.IRotationRequest} message RotationRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RotationRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.step);
+                if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.certificate);
+                if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.key);
+                return writer;
+            };
+
+            /**
+             * Decodes a RotationRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RotationRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RotationRequest} RotationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RotationRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RotationRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.step = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.certificate = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.key = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RotationRequest;
+        })();
+
+        v1.RotationResponse = (function() {
+
+            /**
+             * Properties of a RotationResponse.
+             * @memberof mokv.v1
+             * @interface IRotationResponse
+             * @property {number|null} [canceledInvitations] RotationResponse canceledInvitations
+             */
+
+            /**
+             * Constructs a new RotationResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a RotationResponse.
+             * @implements IRotationResponse
+             * @constructor
+             * @param {mokv.v1.IRotationResponse=} [properties] Properties to set
+             */
+            function RotationResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RotationResponse canceledInvitations.
+             * @member {number} canceledInvitations
+             * @memberof mokv.v1.RotationResponse
+             * @instance
+             */
+            RotationResponse.prototype.canceledInvitations = 0;
+
+            /**
+             * Creates a new RotationResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RotationResponse
+             * @static
+             * @param {mokv.v1.IRotationResponse=} [properties] Properties to set
+             * @returns {mokv.v1.RotationResponse} RotationResponse instance
+             */
+            RotationResponse.create = function create(properties) {
+                return new RotationResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RotationResponse message. Does not implicitly {@link mokv.v1.RotationResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RotationResponse
+             * @static
+             * @param {mokv.v1.IRotationResponse} message RotationResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RotationResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.canceledInvitations != null && Object.hasOwnProperty.call(message, "canceledInvitations"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.canceledInvitations);
+                return writer;
+            };
+
+            /**
+             * Decodes a RotationResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RotationResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RotationResponse} RotationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RotationResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RotationResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.canceledInvitations = reader.uint32();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RotationResponse;
+        })();
+
         v1.Subject = (function() {
 
             /**
@@ -38286,6 +38886,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [removeRevocations] StoredTrust removeRevocations
              * @property {Array.<string>|null} [removeInvitations] StoredTrust removeInvitations
              * @property {Array.<string>|null} [removePendingVoters] StoredTrust removePendingVoters
+             * @property {mokv.v1.StoredTrust.IRotation|null} [rotation] StoredTrust rotation
              */
 
             /**
@@ -38374,6 +38975,14 @@ export const mokv = $root.mokv = (() => {
              */
             StoredTrust.prototype.removePendingVoters = $util.emptyArray;
 
+            /**
+             * StoredTrust rotation.
+             * @member {mokv.v1.StoredTrust.IRotation|null|undefined} rotation
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.rotation = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -38434,6 +39043,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.removePendingVoters != null && message.removePendingVoters.length)
                     for (let i = 0; i < message.removePendingVoters.length; ++i)
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.removePendingVoters[i]);
+                if (message.rotation != null && Object.hasOwnProperty.call(message, "rotation"))
+                    $root.mokv.v1.StoredTrust.Rotation.encode(message.rotation, writer.uint32(/* id 15, wireType 2 =*/122).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -38517,6 +39128,10 @@ export const mokv = $root.mokv = (() => {
                             message.removePendingVoters.push(reader.string());
                             break;
                         }
+                    case 15: {
+                            message.rotation = $root.mokv.v1.StoredTrust.Rotation.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -38529,6 +39144,170 @@ export const mokv = $root.mokv = (() => {
                 }
                 return message;
             };
+
+            StoredTrust.Rotation = (function() {
+
+                /**
+                 * Properties of a Rotation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IRotation
+                 * @property {string|null} [step] Rotation step
+                 * @property {string|null} [certificate] Rotation certificate
+                 * @property {number|null} [trustedMs] Rotation trustedMs
+                 * @property {string|null} [oldFingerprint] Rotation oldFingerprint
+                 */
+
+                /**
+                 * Constructs a new Rotation.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a Rotation.
+                 * @implements IRotation
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IRotation=} [properties] Properties to set
+                 */
+                function Rotation(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Rotation step.
+                 * @member {string} step
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @instance
+                 */
+                Rotation.prototype.step = "";
+
+                /**
+                 * Rotation certificate.
+                 * @member {string} certificate
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @instance
+                 */
+                Rotation.prototype.certificate = "";
+
+                /**
+                 * Rotation trustedMs.
+                 * @member {number} trustedMs
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @instance
+                 */
+                Rotation.prototype.trustedMs = 0;
+
+                /**
+                 * Rotation oldFingerprint.
+                 * @member {string} oldFingerprint
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @instance
+                 */
+                Rotation.prototype.oldFingerprint = "";
+
+                /**
+                 * Creates a new Rotation instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IRotation=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.Rotation} Rotation instance
+                 */
+                Rotation.create = function create(properties) {
+                    return new Rotation(properties);
+                };
+
+                /**
+                 * Encodes the specified Rotation message. Does not implicitly {@link mokv.v1.StoredTrust.Rotation.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IRotation} message Rotation message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Rotation.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.step);
+                    if (message.certificate != null && Object.hasOwnProperty.call(message, "certificate"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.certificate);
+                    if (message.trustedMs != null && Object.hasOwnProperty.call(message, "trustedMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.trustedMs);
+                    if (message.oldFingerprint != null && Object.hasOwnProperty.call(message, "oldFingerprint"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.oldFingerprint);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Rotation message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.Rotation} Rotation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Rotation.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.Rotation();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.step = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.certificate = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.trustedMs = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.oldFingerprint = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Rotation;
+            })();
 
             StoredTrust.Revocation = (function() {
 

@@ -179,6 +179,32 @@ export class AccessClient {
       .catch(rethrowInvitationError);
   }
 
+  /** Returns a managed node's view of the latest CA rotation. */
+  getRotation(options: NodeCallOptions = {}): Promise<mokv.v1.RotationStatus> {
+    return this.#calls.unary(accessService.getRotation, {}, callKinds.query, options);
+  }
+
+  /** Commits a CA rotation step without checking that the members are ready for it. Prefer `mokv cert rotate-ca`. */
+  advanceRotation(
+    request: Omit<mokv.v1.IRotationRequest, 'key'>,
+    options: CallOptions = {},
+  ): Promise<mokv.v1.RotationResponse> {
+    return this.#calls.unary(
+      accessService.advanceRotation,
+      request,
+      callKinds.leaderQuery,
+      options,
+    );
+  }
+
+  /** Applies the committed CA rotation step on one node. */
+  installAuthority(
+    request: mokv.v1.IRotationRequest,
+    options: NodeCallOptions & { readonly at: HostPort },
+  ): Promise<mokv.v1.RotationResponse> {
+    return this.#calls.unary(accessService.installAuthority, request, callKinds.query, options);
+  }
+
   /** Lists the cluster's users and roles. */
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
     return this.#calls

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   type ConnectionOptions,
   checkServerIdentity,
@@ -14,6 +15,7 @@ import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import {
   buildSecureContext,
+  keyMismatchText,
   type PemCertificate,
   parseCertificates,
   parseKeyPair,
@@ -91,15 +93,25 @@ export async function readSecurity(connection: ResolvedConnection): Promise<Clie
   const { cert, key } = security;
   const files = { cacert: cacert.value, cert: cert.value, key: key.value };
   try {
-    return createCredentials(
-      { ca: toSource(cacert), cert: toSource(cert), key: toSource(key) },
-      files,
-      serverName.value,
-    );
+    const sources = { ca: toSource(cacert), cert: toSource(cert), key: toSource(key) };
+    return await retryKeyMismatch(() => createCredentials(sources, files, serverName.value));
   } catch (error) {
     const isDefault = [cacert, cert, key].every(({ source }) => source === 'default');
     throw isDefault && isMissingFile(error) ? noCredentialsError(error, connection) : error;
   }
+}
+
+/** Renewal replaces the key and then the certificate, so a client that starts in between waits, for up to 0.5 s. */
+async function retryKeyMismatch(load: () => Credentials): Promise<Credentials> {
+  for (const pauseMs of [20, 80, 400]) {
+    try {
+      return load();
+    } catch (error) {
+      if (!(error instanceof MokvError) || !error.message.includes(keyMismatchText)) throw error;
+    }
+    await delay(pauseMs);
+  }
+  return load();
 }
 
 /** Creates the error for when no certificates are specified and the default files do not exist. */

@@ -14,7 +14,9 @@ import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { RateLimit } from '../http2/abuse-limits.ts';
 import type { Invitation } from '../kv/trust.ts';
+import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
+import { latestRotation } from '../server/administration/rotation-service.ts';
 import { type AuditRecorder, outcomeOf } from '../server/audit.ts';
 import { invalid } from '../server/errors.ts';
 import { isLeader } from '../server/grpc/leader-calls.ts';
@@ -84,12 +86,13 @@ export class InvitationService {
       attemptHash: '',
     };
     await managed.remember();
-    await this.#writer.commit(({ subjects, timeMs }) => ({
-      trust: {
-        invitations: [invitation],
-        removeInvitations: makeRoom([...subjects.trust.invitations.values()], timeMs),
-      },
-    }));
+    await this.#writer.commit(({ subjects: { trust }, timeMs }) => {
+      // The rotation may not have reached this node's files yet.
+      const rotation = latestRotation(trust, authority.certificate);
+      if (rotation !== undefined && rotation.step !== 'drop') throw rotatingError();
+      const removeInvitations = makeRoom([...trust.invitations.values()], timeMs);
+      return { trust: { invitations: [invitation], removeInvitations } };
+    });
     call.auditDetail = {
       invitation: invitationIdOf(invitation.serial),
       serial: invitation.serial,
@@ -188,10 +191,21 @@ export class InvitationService {
     if (!isLeader(node)) throw notLeaderError(node.leader);
   }
 
-  #requireAuthority(): Promise<LoadedAuthority> {
+  async #requireAuthority(): Promise<LoadedAuthority> {
+    const { managed } = this.#parts;
     this.#requireLeader();
-    return this.#parts.managed.requireAuthority();
+    const authority = await managed.requireAuthority();
+    const { readRotation } = await import('../../pki/ca-directory.ts');
+    if (await withConfigurationFile(managed.directory, () => readRotation(managed.directory)))
+      throw rotatingError();
+    return authority;
   }
+}
+
+function rotatingError(): MokvError {
+  return new MokvError('CONDITION_FAILED', 'nodes cannot be invited during a CA rotation', {
+    hint: "finish the rotation first; 'mokv cert rotate-ca' on a member shows the next step",
+  });
 }
 
 async function issueInvitation(

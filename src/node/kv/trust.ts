@@ -17,6 +17,15 @@ export interface Trust {
   readonly acceptsTokens: boolean;
   readonly pendingVoters: readonly string[];
   readonly formerClusterIds: readonly string[];
+  readonly rotation?: ClusterRotation | undefined;
+}
+
+/** The latest CA rotation. It stays on record after its last step, for members that missed that step. */
+export interface ClusterRotation {
+  readonly step: string;
+  readonly certificate: string;
+  readonly trustedMs: number;
+  readonly oldFingerprint: string;
 }
 
 /** See Revocation in access.proto. */
@@ -48,6 +57,7 @@ export interface TrustChange {
   readonly acceptsTokens?: boolean;
   readonly pendingVoters?: string[];
   readonly formerClusterIds?: string[];
+  readonly rotation?: ClusterRotation;
   readonly removeRevocations?: string[];
   readonly removeInvitations?: string[];
   readonly removePendingVoters?: string[];
@@ -90,6 +100,7 @@ export function withTrustChange(before: Trust, change: TrustChange | undefined):
       change.removePendingVoters,
     ),
     formerClusterIds: excessIds > 0 ? formerIds.slice(excessIds) : formerIds,
+    rotation: change.rotation ?? before.rotation,
   };
 }
 
@@ -116,9 +127,9 @@ function updateList(
   return [...before.filter((item) => !affected.has(item)), ...new Set(added)];
 }
 
-/** Drops the parts that concern the current members. They are left out of backups, and do not survive a recovery. */
+/** Drops the parts that concern the current members. They are left out of backups. */
 export function withoutMembership(trust: Trust): Trust {
-  return { ...trust, invitations: noTrust.invitations, pendingVoters: [] };
+  return { ...trust, invitations: noTrust.invitations, pendingVoters: [], rotation: undefined };
 }
 
 /**
@@ -131,7 +142,12 @@ export function inheritTrust(
 ): TrustChange | undefined {
   if (!withUsers) return toTrustMessage({ ...noTrust, revocations: trust.revocations });
   const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
-  return toTrustMessage({ ...withoutMembership(trust), formerClusterIds });
+  // A recovered node keeps its CA files, so it must be able to finish a rotation.
+  return toTrustMessage({
+    ...withoutMembership(trust),
+    formerClusterIds,
+    rotation: trust.rotation,
+  });
 }
 
 /**
@@ -145,6 +161,7 @@ export function toTrustMessage(trust: Trust): TrustChange | undefined {
     acceptsTokens: trust.acceptsTokens || null,
     pendingVoters: [...trust.pendingVoters],
     formerClusterIds: [...trust.formerClusterIds],
+    rotation: trust.rotation ?? null,
   });
   return Object.keys(message).length === 0 ? undefined : message;
 }
@@ -166,6 +183,7 @@ export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
     ...(typeof acceptsTokens === 'boolean' && { acceptsTokens }),
     ...(pendingVoters?.length && { pendingVoters }),
     ...(formerClusterIds?.length && { formerClusterIds }),
+    ...(message.rotation && { rotation: readRotation(message.rotation) }),
     ...(removeRevocations?.length && { removeRevocations }),
     ...(removeInvitations?.length && { removeInvitations }),
     ...(removePendingVoters?.length && { removePendingVoters }),
@@ -178,6 +196,15 @@ function readRevocation(message: mokv.v1.StoredTrust.IRevocation): RevokedCertif
     user: message.user ?? '',
     revokedMs: message.revokedMs ?? 0,
     expiresMs: message.expiresMs ?? 0,
+  };
+}
+
+function readRotation(message: mokv.v1.StoredTrust.IRotation): ClusterRotation {
+  return {
+    step: message.step ?? '',
+    certificate: message.certificate ?? '',
+    trustedMs: message.trustedMs ?? 0,
+    oldFingerprint: message.oldFingerprint ?? '',
   };
 }
 

@@ -74,15 +74,16 @@ export class ManagedNode {
   }
 
   /** Resolves with the CA to sign with. Rejects with CONDITION_FAILED if the node is unmanaged. */
-  async requireAuthority(): Promise<LoadedAuthority> {
+  async requireAuthority(holders: 'nodes' | 'users' = 'nodes'): Promise<LoadedAuthority> {
     const { config } = this.#options;
     const { readAuthority } = await import('../../pki/certificate-files.ts');
+    const { readUserAuthority } = await import('../../pki/ca-directory.ts');
     const authority = await this.#withFile(async ({ directory }, file) => {
       if (!this.#isManaged) return undefined;
       // A trial CA that has issued node directories may be a production cluster's offline CA.
       if (!isRemembering(file) && (await exists(join(directory, 'nodes'))))
         throw offlineAuthorityError(config, directory);
-      return readAuthority(directory);
+      return holders === 'users' ? readUserAuthority(directory) : readAuthority(directory);
     });
     if (authority === undefined) throw unmanagedError(config);
     return authority;

@@ -4,6 +4,7 @@ import type { Backups } from '../backup/backups.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { invitationRpcs } from '../invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../invitations/member-files.ts';
+import { MemberRotation } from '../managed/member-rotation.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
@@ -25,6 +26,7 @@ import { gossipRpcs } from '../server/administration/gossip-service.ts';
 import { observationRpcs } from '../server/administration/observation-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { revocationRpcs } from '../server/administration/revocation-service.ts';
+import { rotationRpcs } from '../server/administration/rotation-service.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../server/administration/subject-service.ts';
 import type { UserSigner } from '../server/administration/user-certificates.ts';
@@ -95,6 +97,8 @@ export async function startServices(
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
   if (users) options.metrics.register(credentialMetrics(node, users));
+  const rotation = new MemberRotation(options);
+  shutdown.add(() => rotation.close());
   const batches = { store, statistics: options.statistics };
   const interceptors = createInterceptors(options, { ...access, memory });
   const served = {
@@ -123,6 +127,7 @@ export async function startServices(
         inspection: createLogInspection(options.replica),
       }),
       ...administrationRpcs(options.administration),
+      ...rotationRpcs(rotation, accessWriter),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
       ...subjectRpcs(node, accessWriter, userSignerOf(options), options.journal),
@@ -178,7 +183,7 @@ function startGrpc(
 
 function userSignerOf({ managed, certificates }: NodeParts): UserSigner {
   return {
-    requireAuthority: () => managed.requireAuthority(),
+    requireAuthority: () => managed.requireAuthority('users'),
     caBundle: () => certificates?.server.content.authorities.join('') ?? '',
   };
 }

@@ -103,6 +103,8 @@ function formatAction(action: AdminAction): string | undefined {
     Reload: 'reload the certificates and access control files',
     ReloadPolicy: 'reload the access policy',
     ReloadCertificate: 'reload a certificate',
+    AdvanceRotation: 'advance the CA rotation',
+    InstallAuthority: 'update the CA files',
     ReloadRevocations: 'reload the revocation list',
     SetPolicy: object.dry_run ? 'validate an access policy' : 'replace the access policy',
     ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,

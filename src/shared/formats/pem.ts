@@ -152,19 +152,17 @@ export interface KeyPair {
   readonly key: KeyObject;
 }
 
+export const keyMismatchText = 'does not match certificate';
+
 /** Parses a certificate and its key, which may share a file. @throws CONFIG if they don't match. */
 export function parseKeyPair(certificates: PemSource, privateKey: PemSource): KeyPair {
   const all = parseCertificates(certificates);
   const key = parsePrivateKey(privateKey);
   const own = all.find(({ certificate }) => certificate.checkPrivateKey(key));
   if (own !== undefined) return { chain: [own, ...all.filter((one) => one !== own)], key };
-  throw new MokvError(
-    'CONFIG',
-    `key ${privateKey.name} does not match certificate ${certificates.name}`,
-    {
-      hint: 'use the private key that was generated with this certificate',
-    },
-  );
+  throw new MokvError('CONFIG', `key ${privateKey.name} ${keyMismatchText} ${certificates.name}`, {
+    hint: 'use the private key that was generated with this certificate',
+  });
 }
 
 /** Builds the TLS `cert` and `key` options. See ca-bundle.ts for `ca`. */

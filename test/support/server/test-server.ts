@@ -27,6 +27,7 @@ import {
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { revocationRpcs } from '../../../src/node/server/administration/revocation-service.ts';
+import { rotationRpcs } from '../../../src/node/server/administration/rotation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../../../src/node/server/administration/subject-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
@@ -45,6 +46,7 @@ import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
 import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
 import { FakeNode } from './fake-node.ts';
@@ -175,6 +177,10 @@ export class TestServer {
       }),
       ...observationRpcs({ ...operators, authorization: this.users }),
       ...administrationRpcs(this.administration),
+      ...rotationRpcs(
+        { readSigner: rejectUnmanaged, report: rejectUnmanaged, install: rejectUnmanaged },
+        writer,
+      ),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
       ...subjectRpcs(node, writer, authority.userSigner, journal),
@@ -420,4 +426,10 @@ function answerOf<Response>(
 ): Answer<Response> {
   const code = status[error?.code ?? status.OK] as keyof typeof status;
   return { code, details: error?.details ?? '', response, error: error ?? undefined };
+}
+
+function rejectUnmanaged(): Promise<never> {
+  return Promise.reject(
+    new MokvError('CONDITION_FAILED', 'the node does not manage its own certificates'),
+  );
 }

@@ -7,7 +7,7 @@ import { resolveConnection } from '../../../client/contexts/resolve-connection.t
 import type { Sourced } from '../../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { LoadedAuthority } from '../../../pki/authority.ts';
-import { readAuthority } from '../../../pki/certificate-files.ts';
+import { readUserAuthority } from '../../../pki/ca-directory.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { type PemCertificate, parseCertificates } from '../../../shared/formats/pem.ts';
@@ -53,7 +53,8 @@ export async function planFile(
     client.getServers(call),
     client.access.whoAmI(call),
   ]);
-  const trusted = publicCa ? undefined : await readTrustedCertificates(security.cacert);
+  const own = publicCa ? undefined : await readTrustedCertificates(security.cacert);
+  const trusted = own && status.managed ? await applyRotation(own, client, call) : own;
   const wantsToken = credential === 'token' || publicCa;
   if (wantsToken && !caller.takesTokens)
     throw new MokvError('CONDITION_FAILED', `${caller.nodeId} does not accept tokens`, {
@@ -132,6 +133,30 @@ async function readTrustedCertificates({
   );
 }
 
+/** The caller's own access file may lack the cluster's new CA, or still contain the one that it has dropped. */
+async function applyRotation(
+  own: readonly PemCertificate[],
+  { access }: KvClient,
+  call: CallLimits,
+): Promise<readonly PemCertificate[]> {
+  const rotation = await orFailure(access.getRotation(call));
+  if (rotation instanceof MokvError) {
+    if (rotation.code === 'CONDITION_FAILED') return own;
+    throw rotation;
+  }
+  if (rotation.trustedMs === 0) return own;
+  const next = parseCertificates({
+    name: 'the new CA',
+    content: Buffer.from(rotation.certificate),
+  });
+  const dropped = rotation.step === 'drop' ? rotation.oldFingerprint : undefined;
+  const kept = own.filter(
+    ({ certificate }) =>
+      `${certificate}` !== rotation.certificate && certificate.fingerprint256 !== dropped,
+  );
+  return [...kept, ...next];
+}
+
 /** Finds the CA on disk. Only accepts a CA in `trusted`, because ~/.mokv may belong to another cluster. */
 async function findLocalCa(
   { environment: { home }, options: { dir } }: Run<FileOptions>,
@@ -140,7 +165,7 @@ async function findLocalCa(
 ): Promise<LoadedAuthority | undefined> {
   const defaultDirs = [dirname(cacert.value), ...(home ? [join(home, '.mokv')] : [])];
   for (const directory of dir === undefined ? defaultDirs : [dir]) {
-    const reading = readAuthority(directory);
+    const reading = readUserAuthority(directory);
     const found = await (dir === undefined ? orFailure(reading) : reading);
     if (found instanceof MokvError) continue;
     if (trusted.some(({ certificate }) => certificate.raw.equals(found.certificate.raw)))

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { createAuthority, type Identity, issueIdentity } from '../../../pki/authority.ts';
+import { readUserAuthority } from '../../../pki/ca-directory.ts';
 import {
   authorityBase,
   type CertificateLocation,
@@ -178,7 +179,9 @@ async function issueFiles(
   const directory = resolveCertDir(run);
   const { [identity.type]: profile } = await loadProfiles(options);
   const validityMs = validityMsOf(options) ?? profile.validityMs;
-  const authority = await readAuthority(directory);
+  const authority = await (identity.type === 'client' ? readUserAuthority : readAuthority)(
+    directory,
+  );
   const isRenewal = options.force === true && options.host === undefined;
   const hosts = isRenewal ? await readExistingHosts({ directory, base: options.name ?? base }) : [];
   const issued = await issueIdentity(

@@ -1,49 +1,45 @@
-import { join } from 'node:path';
-import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { authorityPaths, type Rotation, readRotation } from '../../../pki/ca-directory.ts';
-import { isPresent } from '../../../pki/certificate-files.ts';
-import { readCertificates } from '../../../pki/inspect-certificate.ts';
+import { isRemembering, readManagedFile } from '../../../node/config/managed-file.ts';
+import { readRotation } from '../../../pki/ca-directory.ts';
 import {
-  dropOldAuthority,
-  issueFromNewAuthority,
-  rejectOldCertificates,
-  trustNewAuthority,
-} from '../../../pki/rotation.ts';
+  distributing,
+  type RotationStep,
+  rotationSteps,
+} from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument, flag } from '../../arguments/flags.ts';
-import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { hasCode, wrapError } from '../../errors.ts';
-import { printResult } from '../../output/output.ts';
-import { rootFilesIn } from '../root-files.ts';
-import { dirFlag, resolveCertDir } from './directory.ts';
-import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
-
-const steps = ['trust', 'issue', 'drop'] as const;
-
-type Step = (typeof steps)[number];
-
-const flags = [
-  dirFlag,
-  flag('--force', 'skip checking that the nodes have applied the previous step'),
-];
+import { argument } from '../../arguments/flags.ts';
+import { defineCommand } from '../../command-context.ts';
+import { orFailure, wrapError } from '../../errors.ts';
+import { printWarning } from '../../output/output.ts';
+import { resolveCertDir } from './directory.ts';
+import { rotateCluster, showClusterProgress } from './rotate-cluster.ts';
+import { rotateOffline, showOfflineProgress } from './rotate-offline.ts';
+import { type Survey, surveyMembers } from './rotation-members.ts';
+import { type RotateRun, rotateFlags, withDefaultIdentity } from './rotation-options.ts';
+import { formatUsers, readOutdatedUsers, reissueCommand } from './rotation-users.ts';
 
 export const rotateCaCommand = defineCommand({
   sentence: 'Rotate to a new CA in three steps, or show the progress.',
   examples: [
-    'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
-    'mokv cert rotate-ca issue   # then copy them again',
-    'mokv cert rotate-ca drop    # then copy them again',
+    'mokv cert rotate-ca trust   # then give users new access files',
+    'mokv cert rotate-ca issue',
+    'mokv cert rotate-ca drop',
     'mokv cert rotate-ca',
   ],
-  exitCodes: [0, 2, 5, 6, 8],
+  exitCodes: [0, 2, 4, 5, 6, 8],
+  notes:
+    "After 'mokv init' or 'mokv invite', run each step on any member: it updates\n" +
+    'them all. With your own CA, copy nodes/NAME/*.pem to each node after each step.\n\n' +
+    "If a managed cluster's CA has expired, stop the nodes and run the steps on one\n" +
+    'with --offline --force. On the others, delete *.pem in cert-dir, and copy its\n' +
+    'ca.pem, ca-key.pem and any crl.pem there.',
   arguments: [
     argument(
       '[step]',
       'rotation step: trust both CAs, issue certificates from the new CA, or drop the old CA',
-    ).choices(steps),
+    ).choices(rotationSteps),
   ],
-  flags,
+  flags: rotateFlags,
   timeout: '10s',
   schema: ({ z }) => {
     const node = z.object({
@@ -57,170 +53,66 @@ export const rotateCaCommand = defineCommand({
         .describe('users connected with a certificate from the old CA'),
     });
     return z.object({
-      step: z.enum([...steps, 'none']).describe('last step completed in the certificate directory'),
+      step: z
+        .enum([...rotationSteps, 'none'])
+        .describe('last step completed in the cluster or the certificate directory'),
       made: z.array(z.string()),
       nodes: z
         .array(node)
         .describe('node states before this step; empty if the nodes were not checked'),
+      outdated_users: z
+        .array(z.string())
+        .optional()
+        .describe('users who need a new access file; omitted for an offline rotation'),
     });
   },
-  action: (run, step: Step | undefined) =>
-    step === undefined ? showProgress(run) : runStep(run, step),
+  action: rotateCa,
 });
 
-async function runStep(run: Run<typeof flags>, step: Step): Promise<void> {
+async function rotateCa(run: RotateRun, step: RotationStep | undefined): Promise<void> {
   const directory = resolveCertDir(run);
-  const rotation = await readRotation(directory);
-  checkStepOrder(step, rotation);
-  if (rotation === undefined && !run.options.force) await requireCaKey(directory);
-  const now = new Date();
-  if (step === 'drop' && rotation) await rejectOldCertificates(directory, rotation, now);
-  // Check that the nodes have applied the previous rotation step. Skip the check when rerunning the current step, e.g.
-  // after an interruption, because steps are idempotent.
-  const mustCheck = rotation !== undefined && rotation.step !== step && !run.options.force;
-  const nodes = mustCheck ? await checkNodes(run, rotation).catch(rethrowUnreachable) : [];
-  requireAllApplied(nodes, directory, '; --force continues anyway, but locks those nodes out');
-  const made = await writeStep(directory, step, rotation, now);
-  const lines = [
-    ...made.map((path) => `made ${path}`),
-    ...oldConnectionsText(nodes),
-    `next: copy ${join(directory, 'nodes/NAME/*.pem')} to each node, ${forClients[step]}`,
-    `then: ${nextCommand[step]}`,
-  ];
-  await printResult(run, { lines, record: { step, made, nodes } });
-}
-
-/**
- * Throws if the directory has no CA key. Node and user directories also contain a ca.pem, so this check prevents
- * creating a new CA in one of them by mistake.
- */
-async function requireCaKey(directory: string): Promise<void> {
-  const { key } = authorityPaths(directory);
-  if (await isPresent(key)) return;
-  throw new MokvError('CONFIG', `not a CA directory: ${key} not found`, {
-    hint: 'specify the CA directory with --dir, or pass --force if the CA key is lost',
-  });
-}
-
-function rethrowUnreachable(error: unknown): never {
-  if (!hasCode(error, 'UNAVAILABLE')) throw error;
-  throw wrapError(error, {
-    hint: 'cannot verify that the nodes applied the previous step: specify a node with -e, or skip the check with --force',
-  });
-}
-
-function writeStep(
-  directory: string,
-  step: Step,
-  rotation: Rotation | undefined,
-  now: Date,
-): Promise<string[]> {
-  if (step === 'trust' || rotation === undefined) return trustNewAuthority(directory, now);
-  if (step === 'issue') return issueFromNewAuthority(directory, now);
-  return dropOldAuthority(directory, rotation, now);
-}
-
-const forClients: Readonly<Record<Step, string>> = {
-  trust: 'and ca.pem to every client: clients without it will reject the nodes after the next step',
-  issue: 'and send each user their new certificate and key',
-  drop: 'and ca.pem to every client',
-};
-
-const nextCommand: Readonly<Record<Step, string>> = {
-  trust: 'mokv cert rotate-ca issue',
-  issue: 'mokv cert rotate-ca drop',
-  drop: "run 'mokv cert rotate-ca' to check that all nodes have dropped the old CA",
-};
-
-function checkStepOrder(step: Step, rotation: Rotation | undefined): void {
-  const next = rotation === undefined ? 'trust' : rotation.step === 'trust' ? 'issue' : 'drop';
-  if (step === next || step === rotation?.step) return;
-  const state =
-    rotation === undefined ? 'no CA rotation is in progress' : `the last step was ${rotation.step}`;
-  throw new MokvError('CONFIG', `${step} is not the next step: ${state}`, {
-    hint: `mokv cert rotate-ca ${next}`,
-  });
-}
-
-async function showProgress(run: Run<typeof flags>): Promise<void> {
-  const directory = resolveCertDir(run);
-  const rotation = await readRotation(directory);
-  const nodes = await checkNodes(run, rotation);
-  const step = rotation?.step ?? 'none';
-  const isApplied = nodes.every(({ lacks }) => lacks === null);
-  const done = rotation === undefined ? 'has the CAs of ca.pem' : `has taken the step ${step}`;
-  const next =
-    rotation === undefined
-      ? "no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"
-      : `next: ${nextCommand[rotation.step]}`;
-  const lines = [
-    ...nodes.map(({ id, lacks }) => `${id} ${lacks ?? done}`),
-    ...oldConnectionsText(nodes),
-    ...(isApplied ? [next] : []),
-  ];
-  await printResult(run, { lines, record: { step, made: [], nodes } });
-  requireAllApplied(nodes, directory, '');
-}
-
-function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
-  const names = new Set(nodes.flatMap(({ old_connections }) => old_connections));
-  if (names.size === 0) return [];
-  return [
-    `still connected with a certificate of the old CA: ${[...names].join(', ')}; users without a new certificate lose access when the old CA is dropped`,
-  ];
-}
-
-function requireAllApplied(
-  nodes: readonly NodeProgress[],
-  directory: string,
-  orElse: string,
-): void {
-  const lagging = nodes.filter(({ lacks }) => lacks !== null);
-  if (lagging.length === 0) return;
-  throw new MokvError('UNHEALTHY', lagging.map(({ id, lacks }) => `${id} ${lacks}`).join('; '), {
-    hint: `copy ${join(directory, 'nodes/NAME/*.pem')} to each of these nodes${orElse}`,
-  });
-}
-
-async function checkNodes(
-  run: Run<typeof flags>,
-  rotation: Rotation | undefined,
-): Promise<NodeProgress[]> {
-  const directory = resolveCertDir(run);
-  const goal = await readGoal(directory, rotation);
-  const asRoot = withOptions(run, { ...run.options, ...(await defaultIdentity(run, directory)) });
-  return withClient(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
-}
-
-async function readGoal(
-  directory: string,
-  rotation: Rotation | undefined,
-): Promise<RotationTarget> {
-  if (rotation !== undefined) {
-    return {
-      step: rotation.step,
-      old: rotation.old.fingerprint256,
-      new: rotation.new.fingerprint256,
-    };
+  const managed = run.options.offline ? undefined : await readManagedFile(directory);
+  // Before `mokv init` or an invitation, the directory may be shared by several nodes, or serve as an offline CA.
+  if (managed && isRemembering(managed)) {
+    const asRoot = await withDefaultIdentity(run, directory);
+    const survey = await findCluster(asRoot, directory, managed.members.length === 0);
+    if (survey)
+      return step
+        ? rotateCluster(asRoot, directory, survey, step)
+        : showClusterProgress(asRoot, directory, survey);
   }
-  const trusted = await readCertificates(authorityPaths(directory).certificate);
-  return { step: 'none', trusted: trusted.map(({ fingerprint256 }) => fingerprint256) };
+  if (step === undefined) return showOfflineProgress(run, directory);
+  await rotateOffline(run, directory, step);
+  if (managed && step === 'trust') await orFailure(warnAboutAccessFiles(run, directory));
 }
 
-/**
- * Returns the default credentials for connecting to the cluster: the root user's files in the CA directory, which each
- * rotation step keeps up to date. Flags, environment variables and contexts take precedence.
- */
-async function defaultIdentity(run: Run<typeof flags>, directory: string) {
-  const { environment, options } = run;
-  const { security } = await resolveConnection(
-    { ...environment, home: environment.home ?? directory },
-    options,
+/** Resolves with undefined for a single node that is stopped, or whose rotation began while it was stopped. */
+async function findCluster(
+  run: RotateRun,
+  directory: string,
+  isAlone: boolean,
+): Promise<Survey | undefined> {
+  const survey = await orFailure(
+    withClient(run, (client, call) => surveyMembers(client, call, directory)),
   );
-  if (security.type !== 'tls') return {};
-  const files = rootFilesIn(directory);
-  const names = ['cacert', 'cert', 'key'] as const;
-  return Object.fromEntries(
-    names.filter((name) => security[name].source === 'default').map((name) => [name, files[name]]),
+  if (survey instanceof MokvError) {
+    if (survey.code !== 'UNAVAILABLE') throw survey;
+    if (isAlone) return undefined;
+    throw wrapError(survey, {
+      hint: "start the members, then run the command again; if the CA has expired, see 'mokv cert rotate-ca --help'",
+    });
+  }
+  const { step, certificate } = survey.rotation;
+  const local = isAlone && step !== distributing ? await readRotation(directory) : undefined;
+  return local === undefined || `${local.new}` === certificate ? survey : undefined;
+}
+
+async function warnAboutAccessFiles(run: RotateRun, directory: string): Promise<void> {
+  const users = await readOutdatedUsers(await withDefaultIdentity(run, directory), undefined);
+  if (users.length === 0) return;
+  await printWarning(
+    run,
+    `the access files of these users will stop working at the next step: ${formatUsers(users)}; ` +
+      `give each a new file from ${reissueCommand} now, and certificate users another one before drop`,
   );
 }

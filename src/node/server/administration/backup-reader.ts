@@ -26,7 +26,7 @@ import {
 import { KeyRecord } from '../../kv/tree/key-record.ts';
 import type { ItemShape } from '../../kv/tree/packed-item.ts';
 import { add, emptySummary, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
-import { inheritTrust, readTrust, type Trust } from '../../kv/trust.ts';
+import { inheritTrust, readTrust, type Trust, withoutMembership } from '../../kv/trust.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
@@ -219,7 +219,7 @@ export function accessToRestore(
   version: number,
 ): RestoredAccess {
   if (version >= clusterVersions.trust) {
-    const trust = inheritTrust(backup, withUsers);
+    const trust = inheritTrust({ ...backup, trust: withoutMembership(backup.trust) }, withUsers);
     return {
       ...(withUsers && { subjects: subjectsToRestore(backup.subjects) }),
       ...(trust && { trust }),

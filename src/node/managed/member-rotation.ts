@@ -1,0 +1,155 @@
+import type { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import type { mokv } from '../../api/gen/messages.js';
+import { RepeatedTask } from '../../shared/async/repeated-task.ts';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
+import { distributing } from '../../shared/cluster/rotation-steps.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { ClusterRotation } from '../kv/trust.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { withConfigurationFile } from '../runtime/spare-threads.ts';
+import {
+  concurrentRotationError,
+  latestRotation,
+  type RotatingMember,
+} from '../server/administration/rotation-service.ts';
+import type { LocalNode } from '../server/local-node.ts';
+import type { Certificates } from '../tls/certificates.ts';
+import type { Revocations } from '../tls/revocations.ts';
+import type { ManagedNode } from './managed-node.ts';
+
+const limits = {
+  /** How often to check for a step that this node missed. */
+  checkMs: 5000,
+} as const;
+
+export interface MemberRotationOptions {
+  readonly config: NodeConfig;
+  readonly log: Logger;
+  readonly node: Pick<LocalNode, 'id' | 'readBarrier' | 'subjects'>;
+  readonly managed: ManagedNode;
+  readonly certificates: Certificates | undefined;
+  readonly revocations: Revocations | undefined;
+}
+
+/** Applies the cluster's CA rotation steps to this node: on request, or by itself if it missed the request. */
+export class MemberRotation implements RotatingMember {
+  readonly #options: MemberRotationOptions;
+  readonly #runSerially = serialQueue();
+  readonly #task = new RepeatedTask(() => this.#catchUp().then(() => limits.checkMs), 0);
+  #applied: ClusterRotation | undefined;
+  #loggedFailure = '';
+
+  constructor(options: MemberRotationOptions) {
+    this.#options = options;
+    this.#task.runAfter(limits.checkMs);
+  }
+
+  close(): void {
+    this.#task.close();
+  }
+
+  async readSigner(): Promise<X509Certificate> {
+    const { managed, config } = this.#options;
+    const { certificate } = await managed.requireAuthority();
+    const expected = join(managed.directory, 'crl.pem');
+    const { crlFile = expected } = config.security ?? {};
+    if (crlFile === expected) return certificate;
+    // A node does not start with a CRL from a CA that it no longer trusts.
+    throw new MokvError('CONDITION_FAILED', `a CA rotation cannot update ${crlFile}`, {
+      hint: `move the file to ${expected}, set tls-crl-file to that path, and restart ${config.nodeName}`,
+    });
+  }
+
+  report(): Promise<mokv.v1.IRotationStatus> {
+    const { node, certificates } = this.#options;
+    return this.#withRotation(async (rotation, signer) => ({
+      ...rotation,
+      nodeId: node.id,
+      signerFingerprint: signer.fingerprint256,
+      failure: await this.#apply(rotation).then(() => '', messageOf),
+      oldConnections: (certificates?.server.connected ?? [])
+        .filter(({ authority }) => authority === rotation?.oldFingerprint)
+        .map(({ name }) => name)
+        .sort(),
+    }));
+  }
+
+  install(next: X509Certificate, keyPem: string): Promise<void> {
+    return this.#withRotation(async (rotation) => {
+      if (rotation?.certificate !== `${next}`) throw concurrentRotationError();
+      await this.#apply(rotation, keyPem).catch((error: unknown) => {
+        if (!(error instanceof MokvError) || error.code === 'INVALID_ARGUMENT') throw error;
+        // File errors have no gRPC status of their own.
+        throw new MokvError('CONDITION_FAILED', error.message, { hint: error.hint, cause: error });
+      });
+    });
+  }
+
+  async #catchUp(): Promise<void> {
+    const { node, managed, log } = this.#options;
+    const { rotation } = node.subjects.trust;
+    if (!managed.isManaged || rotation === this.#applied || rotation?.step === distributing) return;
+    try {
+      await this.#withRotation((latest) => this.#apply(latest));
+      this.#applied = rotation;
+    } catch (error) {
+      const reason = messageOf(error);
+      if (reason !== this.#loggedFailure) log.warn({ reason }, 'CA rotation step not applied');
+      this.#loggedFailure = reason;
+    }
+  }
+
+  /** The read barrier is inside the queue, so a delayed request can never undo a later one. */
+  #withRotation<Result>(
+    work: (rotation: ClusterRotation | undefined, signer: X509Certificate) => Promise<Result>,
+  ): Promise<Result> {
+    const { node } = this.#options;
+    return this.#runSerially(async () => {
+      const signer = await this.readSigner();
+      await node.readBarrier();
+      return work(latestRotation(node.subjects.trust, signer), signer);
+    });
+  }
+
+  async #apply(rotation: ClusterRotation | undefined, keyPem = ''): Promise<void> {
+    if (rotation === undefined || rotation === this.#applied) return;
+    const { directory } = this.#options.managed;
+    const { installAuthority } = await import('./rotation-files.ts');
+    const local = await this.#changeFiles(() => installAuthority(directory, rotation, keyPem));
+    if (local?.step === 'issue') this.#rejectCertificatesFrom(local.old);
+    if (local !== undefined && rotation.step === 'drop') {
+      const { dropOldAuthority } = await import('../../pki/rotation.ts');
+      await this.#changeFiles(() => dropOldAuthority(directory, local, new Date()));
+    }
+    this.#applied = rotation;
+  }
+
+  /** Resolves once the changed files are active. */
+  async #changeFiles<Result>(change: () => Promise<Result>): Promise<Result> {
+    const { managed, revocations } = this.#options;
+    const result = await withConfigurationFile(managed.directory, async () => {
+      const changed = await change();
+      await revocations?.load();
+      return changed;
+    });
+    await managed.renew();
+    return result;
+  }
+
+  /** Renewal skips a certificate that the operator installed for another name, or that a CRL lists. */
+  #rejectCertificatesFrom(old: X509Certificate): void {
+    const { certificates, managed } = this.#options;
+    for (const use of ['server', 'peer'] as const) {
+      if (!certificates?.[use].content.certificate.verify(old.publicKey)) continue;
+      throw new MokvError(
+        'CONDITION_FAILED',
+        `the ${use} certificate is still signed by the old CA`,
+        {
+          hint: `delete ${join(managed.directory, `${use}.pem`)} on that node, then run the command again`,
+        },
+      );
+    }
+  }
+}

@@ -1,0 +1,151 @@
+import { X509Certificate } from 'node:crypto';
+import type { mokv } from '../../../api/gen/messages.js';
+import { accessService } from '../../../api/services.ts';
+import {
+  distributing,
+  nextRotationStep,
+  rotationSteps,
+} from '../../../shared/cluster/rotation-steps.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
+import type { ClusterRotation, Trust } from '../../kv/trust.ts';
+import { insecureModeError } from '../access/insecure-access.ts';
+import type { AuditObject } from '../audit.ts';
+import { invalid } from '../errors.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { AccessWriter, Decision } from './access-writer.ts';
+import type { AccessState } from './subject-changes.ts';
+
+const limits = { pemCharsMax: 16 * 1024 } as const;
+
+const steps: readonly string[] = [distributing, ...rotationSteps];
+
+/** This node's part in a CA rotation. Every method rejects on a node that cannot take part. */
+export interface RotatingMember {
+  /** The CA that signs this node's certificates. */
+  readSigner(): Promise<X509Certificate>;
+  report(): Promise<mokv.v1.IRotationStatus>;
+  /** Applies the cluster's current step. Rejects unless the cluster is rotating to the CA `next`. */
+  install(next: X509Certificate, keyPem: string): Promise<void>;
+}
+
+/**
+ * The mokv.v1.Access methods that rotate a managed cluster's CA. The Raft log orders the steps and names the new CA, so
+ * concurrent rotations cannot leave members with different CAs. The key bypasses the log.
+ */
+export function rotationRpcs(member: RotatingMember, writer: AccessWriter | undefined): Rpc[] {
+  const requires = { type: 'cluster', actions: ['admin'] } as const;
+  const audit = { type: 'admin', objectOf: auditedStep } as const;
+  return [
+    unary({
+      method: accessService.getRotation,
+      requires,
+      audit: { type: 'unaudited' },
+      handle: () => member.report(),
+    }),
+    unary({
+      method: accessService.advanceRotation,
+      requires,
+      audit,
+      onLeader: true,
+      isIdempotent: true,
+      handle: async ({ step, certificate }, call) => {
+        if (writer === undefined) throw insecureModeError();
+        if (!steps.includes(step)) throw invalid(`the step must be one of ${steps.join(', ')}`);
+        const next = parseAuthority(certificate);
+        call.auditDetail = { ca: next.fingerprint256 };
+        const signer = await member.readSigner();
+        const { canceledInvitations = 0 } = await writer.commit((state) =>
+          decideStep(state, { step, next, signer }),
+        );
+        return { canceledInvitations };
+      },
+    }),
+    unary({
+      method: accessService.installAuthority,
+      requires,
+      audit,
+      handle: async ({ certificate, key }, call) => {
+        const next = parseAuthority(certificate);
+        call.auditDetail = { ca: next.fingerprint256 };
+        if (key.length > limits.pemCharsMax) throw invalid('the key is too long');
+        await member.install(next, key);
+        return {};
+      },
+    }),
+  ];
+}
+
+/** Returns the cluster's latest rotation, unless the CA has since been replaced by other means. */
+export function latestRotation(
+  { rotation }: Trust,
+  signer: X509Certificate,
+): ClusterRotation | undefined {
+  const isRelated =
+    rotation?.oldFingerprint === signer.fingerprint256 || rotation?.certificate === `${signer}`;
+  return isRelated ? rotation : undefined;
+}
+
+export function concurrentRotationError(): MokvError {
+  return new MokvError('CONDITION_FAILED', 'another command changed the CA rotation concurrently', {
+    hint: "run 'mokv cert rotate-ca' to see the next step",
+  });
+}
+
+interface StepRequest {
+  readonly step: string;
+  readonly next: X509Certificate;
+  readonly signer: X509Certificate;
+}
+
+function decideStep(
+  { subjects: { trust }, timeMs }: AccessState,
+  { step, next, signer }: StepRequest,
+): Decision & { readonly canceledInvitations?: number } {
+  const last = latestRotation(trust, signer);
+  const certificate = `${next}`;
+  if (last?.certificate === certificate) {
+    const distance = steps.indexOf(step) - steps.indexOf(last.step);
+    if (distance <= 0) return {};
+    if (distance > 1) throw invalid(`${step} is not the next step`);
+    return { trust: { rotation: { ...last, step, trustedMs: last.trustedMs || timeMs } } };
+  }
+  if (step !== distributing || nextRotationStep(last?.step) !== 'trust')
+    throw concurrentRotationError();
+  if (next.publicKey.equals(signer.publicKey)) throw invalid('the new CA must have a new key');
+  const open = [...trust.invitations.values()].filter(
+    ({ usedBy, expiresMs }) => usedBy === '' && expiresMs > timeMs,
+  );
+  return {
+    canceledInvitations: open.length,
+    trust: {
+      rotation: { step, certificate, oldFingerprint: signer.fingerprint256, trustedMs: 0 },
+      removeInvitations: [...trust.invitations.keys()],
+    },
+  };
+}
+
+function parseAuthority(pem: string): X509Certificate {
+  if (pem.length > limits.pemCharsMax) throw invalid('the certificate is too long');
+  const certificate = parseCertificate(pem);
+  if (!certificate?.ca || !certificate.verify(certificate.publicKey))
+    throw invalid('the new CA must be a self-signed CA certificate in PEM');
+  const problem = describeValidityError(certificate.toLegacyObject(), Date.now());
+  if (problem === undefined) return certificate;
+  throw new MokvError('CONDITION_FAILED', `cannot use the new CA: ${problem}`, {
+    hint: 'synchronize the clocks of the members, then run the command again',
+  });
+}
+
+function parseCertificate(pem: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Omits an unknown step, so that no part of a malformed request is recorded. */
+function auditedStep({ step }: mokv.v1.RotationRequest): AuditObject {
+  return steps.includes(step) ? { step } : {};
+}
