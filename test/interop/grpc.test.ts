@@ -99,6 +99,7 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a grpc-go client
             'mokv.v1.Access',
             'mokv.v1.Cluster',
             'mokv.v1.Gossip',
+            'mokv.v1.Invitations',
             'mokv.v1.KV',
           ]),
           batch: expect.stringMatching(/"created".*"CONDITION_FAILED".*"current_revision"/s),

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { mokv } from '../../api/gen/messages.js';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { MokvError, withHint } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { readManagedFile } from '../config/managed-file.ts';
@@ -66,7 +67,7 @@ export async function joinCluster(input: JoinInput): Promise<readonly string[] |
     })
     .catch(async (error: unknown) => {
       if (earlier === undefined && !redeemer.mayBeRedeemed) await removeJoinFile(certDir);
-      throw error;
+      throw plan.previous.data === 'own' ? withRestartHint(error, config.nodeName) : error;
     });
   const installation = await toInstallation(input, plan, response);
   await writeJoinFile(certDir, { ...file, installation });
@@ -82,6 +83,16 @@ export async function checkJoin(input: JoinInput): Promise<LoadedConfig | undefi
   if (isDone) return undefined;
   if (earlier?.installation !== undefined) return input.load(earlier.installation.managed);
   return (await planJoin(input, certDir, earlier)).loaded;
+}
+
+function withRestartHint(error: unknown, name: string): unknown {
+  if (!(error instanceof MokvError)) return error;
+  return withHint(
+    error,
+    [`if ${name} is still a member, start it without an invitation`, error.hint ?? []]
+      .flat()
+      .join('; otherwise, '),
+  );
 }
 
 interface Progress {

@@ -2,18 +2,22 @@ import type { Client } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { codeOf } from '../../../../test/support/server/call-code.ts';
+import { expire, invite, joinerRequest } from '../../../../test/support/server/invitations.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { ClientIdentity } from '../../../../test/support/server/tls-identities.ts';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { api } from '../../../api/gen/messages.js';
+import { redeemMethod } from '../../../api/redeem-method.ts';
 import {
   accessService,
   clusterService,
   gossipService,
   healthService,
+  invitationService,
   keysService,
   kvService,
 } from '../../../api/services.ts';
+import { invitationName } from '../../../shared/cluster/names.ts';
 import { authMethods } from '../etcd/auth-service.ts';
 import { clusterMethods } from '../etcd/cluster-service.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
@@ -272,6 +276,10 @@ const matrix = [
   ],
   ['list revocations', [accessService.listRevocations, {}], ofAdmin(ok)],
   ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],
+  ['create invitation', [invitationService.create, { addrs: ['127.0.0.1:9'] }], ofAdmin(ok)],
+  ['list invitations', [invitationService.list, {}], ofAdmin(ok)],
+  ['revoke invitation', [invitationService.revoke, { id: '0123456789ab' }], ofAdmin(absent)],
+  ['redeem invitation', [redeemMethod, joinerRequest('n2')], ofAnyUser(denied)],
   ['who am i', whoAmI, [unknown, ok, ok, ok, ok, ok, ok, ok]],
   ...clusterViews.map(
     ([name, request]) =>
@@ -312,6 +320,7 @@ const services = [
   clusterService,
   gossipService,
   healthService,
+  invitationService,
 ];
 
 describe('access control', () => {
@@ -432,6 +441,49 @@ describe('access control with tokens and cluster rules', () => {
     );
     expect(codes).toEqual(
       [...ofUsers, ...ofUnauthenticated].map((code) => forAll.get(path) ?? code),
+    );
+  });
+});
+
+describe.each([false, true])('access control for invitations (tokens: %s)', (takesTokens) => {
+  it('lets a valid invitation be redeemed, and nothing else', async () => {
+    await using server = await TestServer.start({
+      policy,
+      takesTokens,
+      moreRpcs: await reflectionRpcs([]),
+    });
+    await using other = await TestServer.start({ policy });
+    const [valid, used, expired, revoked] = await Promise.all([
+      invite(server),
+      invite(server),
+      invite(server),
+      invite(server),
+    ]);
+    await call(server.connect(used.identity), redeemMethod, joinerRequest('n3'));
+    expire(server, expired);
+    await call(await server.connectAs('admin'), invitationService.revoke, { id: revoked.id });
+    const ofSameCa = await server.authority.client(invitationName);
+    const ofOtherCa = { ...(await invite(other)).identity, ca: ofSameCa.ca };
+    for (const identity of [
+      used.identity,
+      expired.identity,
+      revoked.identity,
+      ofSameCa,
+      valid.identity,
+    ]) {
+      const client = server.connect(identity);
+      const results = await Promise.all(
+        matrix.map(async ([name, [method, request]]) => [
+          name,
+          await codeOf(client, method, request),
+        ]),
+      );
+      expect(results.filter(([, code]) => code !== unknown)).toEqual(
+        identity === valid.identity ? [['redeem invitation', ok]] : [],
+      );
+    }
+    expect(await codeOf(server.connect(ofOtherCa), redeemMethod, joinerRequest('n4'))).toBe(
+      'UNAVAILABLE',
     );
   });
 });
