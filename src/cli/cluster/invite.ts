@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { invitationIdOf, parseInvitation } from '../../api/invitation-token.ts';
+import { systemCertDir } from '../../client/contexts/local-node.ts';
 import { isLoopback, parseEndpoint } from '../../shared/net/host-port.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
 import { invitationPrefix } from '../../shared/text/secret-text.ts';
@@ -17,9 +18,6 @@ import {
 import type { SchemaParts } from '../output/schema-parts.ts';
 import { parseAddresses } from './users/credential-flags.ts';
 import { printWarnings } from './users/subject-output.ts';
-
-/** The cert-dir of the Debian package, where systemd runs the node. */
-const packageCertDir = '/etc/mokv/certs';
 
 const createFlags = [
   flag('--ttl <duration>', 'validity period, up to 24h (defaults to 1h)', parseTtl),
@@ -132,7 +130,7 @@ function joinInstruction(response: mokv.v1.InvitationResponse): {
     };
   }
   const line =
-    certDir === packageCertDir
+    certDir === systemCertDir
       ? `sudo mokv init --join ${token} && sudo systemctl enable --now mokv`
       : `mokv serve --join ${token}`;
   return { where: 'on the new machine', line };

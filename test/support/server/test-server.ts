@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
-import { invitationRpcs } from '../../../src/node/invitations/invitation-rpcs.ts';
 import type { MemoryPool } from '../../../src/node/memory/pool.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
@@ -46,11 +45,11 @@ import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
 import { StoreService } from '../../../src/node/server/store/store-service.ts';
-import { loadAuthority } from '../../../src/pki/authority.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
+import { fakeInvitationRpcs } from './fake-invitations.ts';
 import { FakeNode } from './fake-node.ts';
 import {
   FakeAdministration,
@@ -188,7 +187,7 @@ export class TestServer {
       ...subjectRpcs(node, writer, authority.userSigner, journal),
       ...revocationRpcs(node, writer, () => [new X509Certificate(authority.certificatePem)]),
       ...gossipRpcs(this.gossip),
-      ...this.#invitationRpcs(),
+      ...fakeInvitationRpcs(this),
       ...moreRpcs,
     ];
     this.probes = probeRpcs({
@@ -301,26 +300,6 @@ export class TestServer {
     this.readiness.close();
     this.statistics.close();
     await promises.rm(this.directory, { recursive: true });
-  }
-
-  #invitationRpcs(): Rpc[] {
-    const { node, gossip, audit, directory } = this;
-    const { ca, key } = this.authority.self;
-    const managed = {
-      directory,
-      requireAuthority: () =>
-        loadAuthority({ name: 'ca', content: ca }, { name: 'key', content: key }),
-      remember: async () => undefined,
-    };
-    const files = {
-      ca: Buffer.from(ca),
-      caKey: Buffer.from(key),
-      settings: { 'election-timeout': '3s' },
-    };
-    return invitationRpcs(
-      { node, gossip, audit, managed, readMemberFiles: async () => files },
-      new AccessWriter(node, this.users),
-    );
   }
 
   async #start(host: string): Promise<void> {

@@ -14,9 +14,11 @@ import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
-import { printResult, printWarning } from '../../output/output.ts';
+import { printNote, printResult, printWarning } from '../../output/output.ts';
+import type { NodeFlags } from '../child-node.ts';
 import { createWarningPrinter } from './check-config.ts';
 import { configFlags, settingsOf } from './config-flags.ts';
+import { joinFlag, joinIfInvited, takeJoinOption } from './join-option.ts';
 import { loadNodeConfig } from './node-config.ts';
 
 const limits = {
@@ -29,13 +31,18 @@ const systemConfigFile = '/etc/mokv/mokv.yaml';
 
 type Flags = ConfigInput['flags'];
 
-const initFlags = [...configFlags];
+const initFlags = [joinFlag, ...configFlags];
 
 export const command = defineCommand({
   sentence: 'Set up a node that renews its certificates and remembers its settings.',
-  examples: ['mokv init --bind-addr 0.0.0.0:8401', 'mokv init --tls-hosts kv.example.com'],
-  exitCodes: [0, 2],
-  notes: `Prepares cert-dir and exits; 'mokv serve' then needs no flags. Creates a CA if there is none.
+  examples: [
+    'mokv init --bind-addr 0.0.0.0:8401',
+    'mokv init --join @invitation',
+    'mokv init --tls-hosts kv.example.com',
+  ],
+  exitCodes: [0, 2, 6],
+  notes: `Prepares cert-dir and exits; 'mokv serve' then needs no flags. Creates a CA if there is none,
+unless --join fetches the cluster's.
 To convert an existing node, put its CA's ca-key.pem in cert-dir first. The node may be running.
 As root, reads ${systemConfigFile} if it exists, and acts as the owner of cert-dir.`,
   flags: initFlags,
@@ -52,10 +59,17 @@ As root, reads ${systemConfigFile} if it exists, and acts as the owner of cert-d
 });
 
 async function init(run: LocalRun<typeof initFlags>): Promise<void> {
-  const flags = withSystemConfig(settingsOf(run.options));
-  const directory = (await loadNodeConfig(run, flags)).values['cert-dir'];
   const cliDirectory = defaultCertDir(run.environment);
-  const hasOtherDefault = cliDirectory !== directory && existsSync(`${cliDirectory}/ca.pem`);
+  const hasDefaultCa = existsSync(`${cliDirectory}/ca.pem`);
+  const { flags, notes } = await joinIfInvited(
+    run,
+    withSystemConfig(settingsOf(run.options)),
+    takeJoinOption(run.options.join),
+    becomeOwnerOf,
+  );
+  for (const note of notes) await printNote(run, note);
+  const directory = (await loadNodeConfig(run, flags)).values['cert-dir'];
+  const hasOtherDefault = cliDirectory !== directory && hasDefaultCa;
   becomeOwnerOf(directory);
   const loaded = await loadWithExistingName(run, flags);
   const result = await initNode(loaded, createWarningPrinter(run));
@@ -90,7 +104,7 @@ async function init(run: LocalRun<typeof initFlags>): Promise<void> {
 }
 
 /** As root, defaults to the systemd service's config file. */
-function withSystemConfig(flags: Flags): Flags {
+function withSystemConfig(flags: NodeFlags): NodeFlags {
   const isChosen = ([configFileKey, 'cert-dir'] as const).some(
     (key) => flags[key] !== undefined || configVariables()[environmentNameOf(key)],
   );
@@ -131,7 +145,7 @@ function formatNextStep(
 ): string {
   const needed = ([configFileKey, ...configKeyNames] as const)
     .filter(
-      (key) => flags[key] !== undefined && !(key in file.settings) && key !== 'start-join-addrs',
+      (key) => (flags[key] ?? '') !== '' && !(key in file.settings) && key !== 'start-join-addrs',
     )
     .map((key) => ` --${key} ${shellWord(String(flags[key]))}`);
   const isSystem = flags[configFileKey] === systemConfigFile;

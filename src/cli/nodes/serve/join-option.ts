@@ -24,9 +24,13 @@ export async function joinIfInvited(
   run: LocalRun,
   flags: NodeFlags,
   option: JoinOption | undefined,
+  dropPrivileges?: (certDir: string) => void,
 ): Promise<{ readonly flags: NodeFlags; readonly notes: readonly string[] }> {
   if (option === undefined) return { flags, notes: [] };
   const { join } = await import('./join.ts');
   // The join handles set-aside. On a cloned member, that ID would otherwise match the new data at every restart.
-  return { notes: await join(run, flags, option), flags: { ...flags, 'set-aside': '' } };
+  return {
+    notes: await join(run, flags, option, dropPrivileges),
+    flags: { ...flags, 'set-aside': '' },
+  };
 }

@@ -24,13 +24,20 @@ export interface JoinOption {
 type Flags = ConfigInput['flags'];
 
 /** Implements --join, up to the point where the node can start normally. Resolves with notes for the operator. */
-export async function join(run: LocalRun, flags: Flags, option: JoinOption): Promise<string[]> {
+export async function join(
+  run: LocalRun,
+  flags: Flags,
+  option: JoinOption,
+  dropPrivileges?: (certDir: string) => void,
+): Promise<string[]> {
   const input = await readInput(run, flags, option);
-  const moved =
-    input && (await withStatusLine(run, 'redeeming the invitation', () => joinCluster(input)));
-  if (!input || !moved) return [];
-  const { clusterId } = input.token;
+  if (input === undefined) return [];
   const { current, contexts } = await readSavedContexts(run);
+  // Not earlier, because only root may be able to read the invitation's file.
+  dropPrivileges?.((await loadExplicitConfig(input.load)).values['cert-dir']);
+  const moved = await withStatusLine(run, 'redeeming the invitation', () => joinCluster(input));
+  if (moved === undefined) return [];
+  const { clusterId } = input.token;
   const notes = [
     `received the files of cluster ${clusterId}; later starts do not need ${option.name}`,
   ];
