@@ -142,7 +142,7 @@ it('disabling tokens closes their watches, and needs --force from a token holder
     stderr: expect.stringContaining('would lock out'),
   });
   await must('token disable --force', job);
-  expect(await must('events')).toContain('ann disabled tokens');
+  expect(await must('events', { isTerminal: true, columns: 200 })).toContain('ann disabled tokens');
   await until('the watch to close', () => output.text.includes('tokens are disabled') || undefined);
   stop.abort();
   await ended;

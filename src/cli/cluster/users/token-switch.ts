@@ -82,7 +82,7 @@ async function switchTokens(
     .flatMap(({ id, answer }) => (answer.takesTokens === enabled ? [] : id));
   const names = overridden.join(', ');
   const conflict = `the client-auth setting keeps tokens ${stateText(!enabled)} on ${names}`;
-  const fix = `restart ${names} without client-auth`;
+  const fix = `remove client-auth from the flags, config file or managed.yaml on ${names} and restart`;
   if (names && overridden.length === outcomes.length)
     throw new MokvError('CONDITION_FAILED', conflict, { hint: `${fix}, then retry` });
 
