@@ -99,6 +99,16 @@ it('warns about an access file until the advised commands replace it', async () 
   expect((await run('doctor')).stdout).not.toContain('access file');
 });
 
+it('reports an expired access file until it is revoked', async () => {
+  await must('user add guest --ttl 1s --out -');
+  const advice = await until(
+    'the expiry',
+    async () => /guest has expired.*mokv (cert revoke \w+)/s.exec(await must('doctor'))?.[1],
+  );
+  await must(advice, laptop());
+  expect(await must('doctor')).not.toContain('guest');
+});
+
 it('enables tokens without a restart, and keeps them enabled after a crash', async () => {
   const job = await withToken('30d');
   expect((await run('get a', job)).stderr).toMatch(/cannot connect.*\n.*mokv token enable/);

@@ -110,7 +110,7 @@ it('keeps a certificate that is valid when the new one is not valid yet', async 
   await install(new Date());
   const credentials = await readCredentials(identity({ cert: 'alice.pem', key: 'alice-key.pem' }));
   const first = credentials.secureContext();
-  await install(new Date(Date.now() + 3_600_000));
+  await install(new Date(Date.now() + 2 * 3_600_000));
   expect(credentials.secureContext()).toBe(first);
   const early = await readCredentials(credentials.files);
   expect(early.findProblem()).toMatch(/^the certificate for "alice" is not valid before/);

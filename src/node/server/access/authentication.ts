@@ -89,7 +89,9 @@ function requireUser(identity: Identity, nowMs: number): string {
     throw new RejectedCredential(
       `the certificate of "${user}" has expired`,
       { reason: 'expired-certificate', user },
-      { hint: `get a new access file ('mokv user issue ${user} --out FILE'), or renew the certificate ('mokv cert renew')` },
+      {
+        hint: `get a new access file ('mokv user issue ${user} --out FILE'), or renew the certificate ('mokv cert renew')`,
+      },
     );
   }
   if (nowMs < identity.validFromMs) {

@@ -98,7 +98,8 @@ export class ConnectionUsers {
 
   /** Whether the connection relies on tokens, which have been disabled since its handshake. */
   get #isLockedOut(): boolean {
-    return (this.#name === undefined || this.#tokens !== undefined) && !this.#users.acceptsTokens;
+    const hasCertificate = this.#handshake.sslPeerCertificate !== undefined;
+    return (!hasCertificate || this.#tokens !== undefined) && !this.#users.acceptsTokens;
   }
 
   #checkRevoked(): AuthContext | undefined {

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -12,6 +13,7 @@ import { authMethods } from '../../etcd/auth-service.ts';
 import { watchMethod } from '../../etcd/watch-service.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { compilePolicy } from '../policy.ts';
+import { ClusterUsers } from './cluster-users.ts';
 import { ConnectionUsers } from './connection-users.ts';
 
 const password = 'correct horse battery';
@@ -343,4 +345,14 @@ it('throttles an etcd client that keeps reopening a watch with an invalid login 
   const beginMs = performance.now();
   expect((await readAll(client, watchMethod, {})).code).toBe('UNAUTHENTICATED');
   expect(performance.now() - beginMs).toBeGreaterThan(150);
+});
+
+it('closes only connections without a certificate while tokens are disabled', async () => {
+  const users = new ClusterUsers(server.node, server.authorization, false);
+  expect(new ConnectionUsers(users, {}).reasonToClose()).toBe('tokens are disabled');
+  for (const name of ['root', 'mokv invitation']) {
+    const { cert } = await server.authority.client(name);
+    const sslPeerCertificate = new X509Certificate(cert).toLegacyObject();
+    expect(new ConnectionUsers(users, { sslPeerCertificate }).reasonToClose()).toBeUndefined();
+  }
 });
