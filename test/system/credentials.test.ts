@@ -122,7 +122,7 @@ describe('three nodes with token authentication', () => {
     ['a certificate', 'OK', 200],
     ['a token', 'OK', 200],
     ['a log-in', 'OK', 200],
-    ['the certificate of a removed user', 'PERMISSION_DENIED', 403],
+    ['the certificate of a removed user', 'UNAUTHENTICATED', 401],
     ['a wrong token', 'UNAUTHENTICATED', 401],
     ['an expired token', 'UNAUTHENTICATED', 401],
     ['a revoked token', 'UNAUTHENTICATED', 401],

@@ -227,7 +227,10 @@ describe('a snapshot over the API', () => {
     await restored(parts, false, 'startWithUsers');
     expect(node.subjects).toEqual({
       version: 3,
-      trust: before.trust,
+      trust: {
+        ...before.trust,
+        revocations: new Map([[' bob', expect.objectContaining({ serial: '' })]]),
+      },
       loginKey: expect.stringMatching(/^[\w-]{43}$/),
       byName: new Map([['ann', someUser('ann')]]),
     });
