@@ -84,7 +84,7 @@ export function toManagedFile(entries: readonly ConfigEntry[]): ManagedFile {
   };
 }
 
-/** Replaces the file atomically. It is private, because backup-command may contain a secret. */
+/** Replaces the file atomically. Settings are private, because backup-command may contain a secret. */
 export function writeManagedFile(certDir: string, file: ManagedFile): Promise<void> {
   const state: Record<StateKey, RawValue | undefined> = {
     members: file.members,
@@ -102,7 +102,7 @@ export function writeManagedFile(certDir: string, file: ManagedFile): Promise<vo
   return writeNewFile({
     path: managedFileIn(certDir),
     text,
-    access: 'private',
+    access: isRemembering(file) ? 'private' : 'public',
     ifPresent: 'replace',
   });
 }

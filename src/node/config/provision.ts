@@ -16,7 +16,10 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
   // Imported lazily so that other nodes don't load the X.509 library.
   const { createIdentitySet } = await import('../../pki/identity-set.ts');
   const { rpc, clients } = config.advertised;
-  const hosts = config.managed?.hosts ?? [config.bindAddress, rpc, clients].map(({ host }) => host);
+  const hosts = config.managed?.hosts ?? [
+    ...[config.bindAddress, rpc, clients].map(({ host }) => host),
+    ...loaded.values['tls-hosts'],
+  ];
   const { made } = await createIdentitySet({
     directory,
     nodeId: config.nodeName,

@@ -26,8 +26,11 @@ import type { Logger } from '../runtime/logger.ts';
 
 // Modules that need the X.509 library are imported lazily, because most checks find nothing to sign.
 
-/** The only certificates that a node renews. Other files in cert-dir belong to the operator. */
-const ownPairs = ['server', 'peer', 'root-client'] as const;
+/**
+ * The only certificates that a node renews. Root's comes first, so that it is valid by the time local clients can
+ * reconnect.
+ */
+const ownPairs = ['root-client', 'server', 'peer'] as const;
 
 type OwnPair = (typeof ownPairs)[number];
 

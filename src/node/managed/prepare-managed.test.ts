@@ -74,9 +74,21 @@ it('repairs pairs after a crash between the key and the certificate', async () =
   expect(await changedBy(home.start)).toEqual(['peer.pem', 'server.pem']);
 });
 
-it('resumes a first start that wrote only the CA key', async () => {
-  for (const path of await home.start()) if (!path.endsWith('ca-key.pem')) await rm(path);
-  expect(await home.start()).toContain(home.path('ca.pem'));
+it('resumes a first start that was interrupted after any file', async () => {
+  const paths = await home.start();
+  for (let written = 0; written < paths.length; written++) {
+    for (const path of paths.slice(written)) await rm(path);
+    await home.start();
+    expect(await home.check()).toEqual({ missing: [], due: [] });
+  }
+});
+
+it('warns that an unmanaged node ignores tls-hosts', async () => {
+  await home.start({ 'tls-hosts': 'a.example' });
+  expect(home.warnings).toEqual([]);
+  await rm(home.path('managed.yaml'));
+  await home.start({ 'tls-hosts': 'b.example' });
+  expect(home.warnings).toEqual([expect.stringContaining('tls-hosts has no effect')]);
 });
 
 it("follows its addresses and tls-hosts, but keeps the operator's names", async () => {

@@ -58,17 +58,19 @@ export async function markNewAuthority({
 }: LoadedConfig): Promise<void> {
   if (config.managed === undefined || directory === undefined) return;
   const names = await readdir(directory).catch((): string[] => []);
-  if (['ca.pem', 'server.pem', 'peer.pem', 'root-client.pem'].some((name) => names.includes(name)))
-    return;
+  const hasAny = (...bases: string[]) => bases.some((base) => names.includes(`${base}.pem`));
+  const hasCertificates = hasAny('ca', 'server', 'peer', 'root-client');
   const file = await readManagedFile(directory);
-  const hasKey = names.includes('ca-key.pem');
-  if (file === undefined && !hasKey) {
+  if (file === undefined) {
+    if (hasCertificates || hasAny('ca-key')) return;
     await makePrivateDirectory(directory);
-    await writeManagedFile(directory, { settings: {}, members: [] });
-  } else if (file !== undefined && hasKey && !isRemembering(file)) {
-    // The first start was interrupted between the CA's key and its certificate.
-    await rename(join(directory, 'ca-key.pem'), join(directory, 'ca-key.pem.old'));
+    return writeManagedFile(directory, { settings: {}, members: [] });
   }
+  // An interrupted first start may have left a key without its certificate. Renewal repairs the other pairs.
+  const base = hasCertificates ? 'nobody-client' : 'ca';
+  if (isRemembering(file) || hasAny(base) || !hasAny(`${base}-key`)) return;
+  const key = join(directory, `${base}-key.pem`);
+  await rename(key, `${key}.old`);
 }
 
 /** Explains an empty data directory on a node that has run before, and rejects a second node in the same cert-dir. */

@@ -40,7 +40,15 @@ export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<r
   await checkProvisioning(loaded, []);
   const created = await provision(loaded, new Date());
   await checkFiles(loaded, log, [], renewal && { ...renewal, files: [] });
+  if (renewal === undefined && created.length === 0) warnOfUnusedHosts(loaded, log);
   return created;
+}
+
+function warnOfUnusedHosts({ values }: LoadedConfig, log: Logger): void {
+  if (values['tls-hosts'].length === 0) return;
+  const warning =
+    "tls-hosts has no effect on an unmanaged node: run 'mokv init', or issue a certificate with these names";
+  log.warn({ warning }, 'TLS');
 }
 
 /**
@@ -56,6 +64,7 @@ export async function checkStart(
   const due = renewal?.files ?? [];
   const missing = await checkProvisioning(loaded, due);
   await checkFiles(loaded, log, missing, renewal);
+  if (renewal === undefined && missing.length === 0) warnOfUnusedHosts(loaded, log);
   // Also resolve the advertised gossip address. A real startup defers this until health probes are being served,
   // because it may have to wait for DNS.
   const { bindAddress, advertised } = loaded.config;
