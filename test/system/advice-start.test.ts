@@ -54,6 +54,8 @@ it("the hint restores a backup when the only node's log is corrupt", async () =>
 it('the hint renews an expired certificate for the same hosts, and a new address needs no reissue', async () => {
   await node.end('SIGTERM');
   const directory = join(home, '.mokv');
+  // A managed node would renew the certificate itself.
+  await rm(join(directory, 'managed.yaml'));
   const expired = await issueIdentity(
     await readAuthority(directory),
     { type: 'server', hosts: ['127.0.0.2'] },

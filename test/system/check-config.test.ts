@@ -16,6 +16,8 @@ beforeAll(async () => {
   const node = await NodeProcess.create(root, ['--node-name', 'n1']);
   await node.start();
   await node.end('SIGTERM');
+  // A managed node would repair its certificates.
+  await rm(join(used, 'managed.yaml'));
 });
 
 afterAll(() => rm(root, { recursive: true }));
