@@ -1,4 +1,8 @@
-import { managedFileIn } from '../../../node/config/managed-file.ts';
+import {
+  isRemembering,
+  managedFileIn,
+  readManagedFile,
+} from '../../../node/config/managed-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
 import {
@@ -69,6 +73,16 @@ export function locationFlags(nameHelp = 'fail if the data belongs to a differen
 }
 
 export type DataOptions = OptionsOf<ReturnType<typeof locationFlags>>;
+
+/** Explains how to add the other nodes to a new cluster. Undefined unless this is a managed node with saved settings. */
+export async function formatManagedNextStep(
+  { managed }: NodeConfig,
+  nodeName: string,
+): Promise<string | undefined> {
+  if (!managed || managed.exclusion || !isRemembering(await readManagedFile(managed.directory)))
+    return undefined;
+  return `start ${nodeName} first; when it is ready, add each other machine with 'mokv invite'`;
+}
 
 export function clusterRecord(cluster: ClusterIdentity | undefined): object | null {
   return cluster === undefined ? null : { id: cluster.id, version: cluster.version };

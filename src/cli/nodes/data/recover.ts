@@ -13,6 +13,7 @@ import { printNote, printResult, writeLines } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
+  formatManagedNextStep,
   formatPosition,
   loadData,
   locationFlags,
@@ -63,7 +64,8 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
     lines: [
       `OK ${nodeId} is cluster ${plan.cluster.id}, with ${count(keys, 'key')} of revision ${revision}`,
       `the previous data is in ${aside}`,
-      `start the node as usual; start the other nodes with an empty data-dir and --start-join-addrs set to the bind-addr of ${nodeId}`,
+      (await formatManagedNextStep(config, nodeId)) ??
+        `start the node as usual; start the other nodes with an empty data-dir and --start-join-addrs set to the bind-addr of ${nodeId}`,
     ],
     record: {
       node: nodeId,

@@ -17,6 +17,7 @@ import { defineCommand, type LocalRun } from '../../command-context.ts';
 import {
   clusterRecord,
   clusterSchema,
+  formatManagedNextStep,
   locationFlags,
   resolveLocation,
   tuneGc,
@@ -67,7 +68,7 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   const lines = [
     `OK ${dataDir} has ${describeSnapshot(contents)}`,
     `${nodeName} is the only member of the new cluster ${plan.cluster.id}`,
-    nextStep(config),
+    (await formatManagedNextStep(config, nodeName)) ?? nextStep(config),
   ];
   const record = {
     node: nodeName,
