@@ -18,8 +18,8 @@ import {
   createTokenCredentials,
   readSecurity,
 } from './connection/credentials.ts';
-import { savedPinOptions } from './contexts/saved-pin.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
+import { savedPinOptions } from './routing/saved-pin.ts';
 
 /** The path to a PEM file, or its contents as bytes. A file is reloaded when it changes. */
 export type Pem = string | Uint8Array;

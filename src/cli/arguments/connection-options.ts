@@ -5,10 +5,10 @@ import {
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
-import { savedPinOptions } from '../../client/contexts/saved-pin.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import type { ClientOptions, KvClient } from '../../client/kv-client.ts';
 import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
+import { savedPinOptions } from '../../client/routing/saved-pin.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { formatRtt } from '../../shared/text/quantity.ts';

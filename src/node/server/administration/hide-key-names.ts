@@ -6,7 +6,6 @@ import type { WireEvent } from '../../../shared/events/cluster-event.ts';
 import { decodeEvent, encodeEvent } from '../../../shared/events/event-codec.ts';
 import { tryParseJson } from '../../../shared/formats/json.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
-import type { ConfigKeyName } from '../../config/config-keys.ts';
 import { rangeOfPrefix } from '../../kv/key-range.ts';
 import type { Policy } from '../access/policy.ts';
 
@@ -14,7 +13,7 @@ const hidden = '(hidden)';
 
 /** The fields of an admin action that hold a key or prefix. */
 const keyFields = ['prefix', 'start', 'end'];
-const prefixSettings: readonly string[] = ['audit-reads', 'audit-writes'] satisfies ConfigKeyName[];
+const prefixSettings = ['audit-reads', 'audit-writes'];
 
 /** Hides each key or prefix in an event, unless the user can read a key that starts with it. */
 export function hideKeysInEvent(wire: WireEvent, policy: Policy, user: string): WireEvent {

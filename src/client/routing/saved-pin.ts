@@ -1,5 +1,5 @@
-import type { PinOptions, PinSource } from '../routing/cluster-succession.ts';
-import type { ResolvedConnection } from './resolve-connection.ts';
+import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
+import type { PinOptions, PinSource } from './cluster-succession.ts';
 
 /**
  * Returns the client options for the cluster ID in a context or access file. The saved ID is never updated
