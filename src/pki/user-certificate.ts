@@ -6,7 +6,7 @@ import { builtInProfiles } from './profiles.ts';
 /** The `reason` in the error metadata when the leader cannot sign certificates. */
 export const noAuthorityReason = 'no-authority';
 
-export interface UserCertificate {
+interface UserCertificate {
   readonly pem: string;
   /** What the cluster stores about the certificate. */
   readonly record: {

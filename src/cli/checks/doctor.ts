@@ -13,8 +13,8 @@ import { count } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { callEach, successesOf } from '../cluster/call-nodes.ts';
+import { mayListUsers } from '../cluster/users/due-credentials.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { mayListUsers } from '../expiry/due-credentials.ts';
 import { printResult } from '../output/output.ts';
 
 const limits = { responseTimeoutMs: 1000 } as const;

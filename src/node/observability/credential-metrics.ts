@@ -1,10 +1,10 @@
 import { findDueCredentials, isShortLived } from '../../shared/cluster/credential-expiry.ts';
-import type { LocalNode } from '../server/local-node.ts';
+import type { Subjects } from '../kv/subjects.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 
 /** Exports counts only: user names would be unbounded labels, and the metrics port needs no authentication. */
 export function credentialMetrics(
-  node: Pick<LocalNode, 'subjects'>,
+  node: { readonly subjects: Subjects },
   users: { readonly acceptsTokens: boolean },
 ): MetricFamily[] {
   const read = (): Sample[] => {

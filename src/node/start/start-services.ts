@@ -29,7 +29,6 @@ import { revocationRpcs } from '../server/administration/revocation-service.ts';
 import { rotationRpcs } from '../server/administration/rotation-service.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { subjectRpcs } from '../server/administration/subject-service.ts';
-import type { UserSigner } from '../server/administration/user-certificates.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
@@ -47,6 +46,7 @@ import { kvRpcs } from '../server/mokv/kv-service.ts';
 import { StoreService } from '../server/store/store-service.ts';
 import { tlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
+import { type AuthoritySource, createUserSigner } from '../tls/user-signer.ts';
 import { createLogInspection } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
 
@@ -130,7 +130,7 @@ export async function startServices(
       ...rotationRpcs(rotation, accessWriter),
       ...snapshotRpcs(options),
       ...accessRpcs(node, authorization, users),
-      ...subjectRpcs(node, accessWriter, userSignerOf(options), options.journal),
+      ...subjectRpcs(node, accessWriter, createUserSigner(authorityOf(options)), options.journal),
       ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
       ...gossipRpcs(gossip),
       ...invitationRpcs(
@@ -181,7 +181,7 @@ function startGrpc(
   return certificates === undefined ? { http: grpc.accept } : { tls: grpc.accept };
 }
 
-function userSignerOf({ managed, certificates }: NodeParts): UserSigner {
+function authorityOf({ managed, certificates }: NodeParts): AuthoritySource {
   return {
     requireAuthority: () => managed.requireAuthority('users'),
     caBundle: () => certificates?.server.content.authorities.join('') ?? '',

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import type { UserSigner } from '../../../src/node/server/administration/user-certificates.ts';
+import { createUserSigner } from '../../../src/node/tls/user-signer.ts';
 import {
   type CertificateWithKey,
   createAuthority,
@@ -48,13 +49,13 @@ export class TestAuthority {
 
   get userSigner(): UserSigner {
     const { authority, certificatePem } = this.#made;
-    return {
+    return createUserSigner({
       requireAuthority: async () => ({
         ...authority,
         certificate: new X509Certificate(certificatePem),
       }),
       caBundle: () => certificatePem,
-    };
+    });
   }
 
   /** The CA's own certificate and key, misused by a client. */

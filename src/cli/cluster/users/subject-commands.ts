@@ -6,8 +6,8 @@ import { confirmFlags } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { noteDueCredentials } from '../../expiry/due-credentials.ts';
 import { listFormats, printData, printListing, printResult } from '../../output/output.ts';
+import { noteDueCredentials } from './due-credentials.ts';
 import { removedUserSchema, removeSubject } from './remove-subject.ts';
 import {
   formatPermissions,

@@ -8,8 +8,8 @@ import { expiresSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../arguments/flags.ts';
 import { callEveryNode, successesOf, throwFailure } from '../../cluster/call-nodes.ts';
+import { noteDueCredentials } from '../../cluster/users/due-credentials.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { noteDueCredentials } from '../../expiry/due-credentials.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 
 const flags = [

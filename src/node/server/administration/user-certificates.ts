@@ -1,39 +1,33 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
-import type { LoadedAuthority } from '../../../pki/authority.ts';
-import type { UserCertificate } from '../../../pki/user-certificate.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import type { CertificateRecord } from '../../kv/subjects.ts';
 import { invalid } from '../errors.ts';
 import { checkName } from './subject-changes.ts';
 
 /** The node's access to the CA. */
 export interface UserSigner {
   /** Rejects if the node is unmanaged. */
-  requireAuthority(): Promise<LoadedAuthority>;
+  sign(request: {
+    readonly user: string;
+    readonly publicKey: KeyObject;
+    readonly ttlMs: number;
+  }): Promise<{ readonly pem: string; readonly record: CertificateRecord }>;
   /** The CAs that the node trusts, in PEM. There are two during a rotation. */
   caBundle(): string;
 }
 
 /** Signs the requested certificate. It must not leave the node until it is recorded, so that it can be revoked. */
-export async function signForUser(
+export function signForUser(
   signer: UserSigner,
   { change, publicKey, ttlMs }: mokv.v1.IssueCertificateRequest,
-): Promise<UserCertificate> {
+): ReturnType<UserSigner['sign']> {
   const user = change?.name ?? '';
   checkName({ name: user, isRole: false });
   if (change?.certificate) throw invalid('the change must not contain another certificate');
   const key = parsePublicKey(publicKey);
   if (key?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
     throw invalid('the public key must be an ECDSA P-256 key in DER (SubjectPublicKeyInfo)');
-  const { noAuthorityReason, signUserCertificate } = await import(
-    '../../../pki/user-certificate.ts'
-  );
-  const authority = await signer.requireAuthority().catch((cause: unknown) => {
-    if (!(cause instanceof MokvError)) throw cause;
-    const metadata = { reason: noAuthorityReason };
-    throw new MokvError('CONDITION_FAILED', cause.message, { hint: cause.hint, metadata, cause });
-  });
-  return signUserCertificate(authority, { user, publicKey: key, ttlMs });
+  return signer.sign({ user, publicKey: key, ttlMs });
 }
 
 function parsePublicKey(der: Uint8Array): KeyObject | undefined {

@@ -1,9 +1,9 @@
-import type { mokv } from '../../api/gen/messages.js';
-import { expiryFindings } from '../../client/health/findings/access.ts';
-import { ignoreMokvError } from '../../shared/errors.ts';
-import { withClient } from '../arguments/connection-options.ts';
-import type { Run } from '../command-context.ts';
-import { isJson, printNote } from '../output/output.ts';
+import type { mokv } from '../../../api/gen/messages.js';
+import { expiryFindings } from '../../../client/health/findings/access.ts';
+import { ignoreMokvError } from '../../../shared/errors.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import type { Run } from '../../command-context.ts';
+import { isJson, printNote } from '../../output/output.ts';
 
 const limits = {
   /** Listing users needs a quorum, which the command itself may not. */
