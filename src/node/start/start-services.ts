@@ -75,10 +75,10 @@ export async function startServices(
   options: StartServicesOptions,
 ): Promise<void> {
   const { config, log, authorization, node, gossip, readiness, certificates } = options;
-  observeNode(options);
   const users =
     config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens);
   users?.revoked.enforceLogged(options.loggedRevocations, () => readiness.hasCaughtUp);
+  observeNode(options, users);
   // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
   // against the policy file only.
   const access = { users, authorization: users ?? authorization };
@@ -96,7 +96,6 @@ export async function startServices(
   shutdown.add(() => store.close());
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
-  if (users) options.metrics.register(credentialMetrics(node, users));
   const rotation = new MemberRotation(options);
   shutdown.add(() => rotation.close());
   const batches = { store, statistics: options.statistics };
@@ -156,7 +155,11 @@ export async function startServices(
   await listen(shutdown, handlers, memory, options);
 }
 
-function observeNode({ node, metrics, certificates, revocations, authorization }: NodeParts): void {
+function observeNode(
+  { node, metrics, certificates, revocations, authorization }: NodeParts,
+  users: ClusterUsers | undefined,
+): void {
+  if (users !== undefined) metrics.register(credentialMetrics(node, users));
   if (certificates !== undefined) metrics.register(tlsMetrics(certificates));
   const state = stateMetrics({
     node,
