@@ -1,6 +1,5 @@
 import type { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { invitationPrefix } from '../../shared/text/secret-text.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { wrapError } from '../errors.ts';
 import { partitionArguments } from './partition-arguments.ts';
@@ -22,11 +21,6 @@ function hintFor(name: string, rest: readonly string[]): string | undefined {
       return folderHint(name, rest);
     case 'repl':
       return scriptHint(partitionArguments(rest, ['--continue']).operands);
-    case 'serve':
-    case 'init':
-      return rest.some((word) => word.includes(invitationPrefix))
-        ? 'pass the invitation with --join, in quotes if it contains spaces or line breaks'
-        : undefined;
     default:
       return undefined;
   }

@@ -46,3 +46,10 @@ it('completes the flags of the default subcommand', async () => {
   const { candidates } = await completeWords(commandContext(), ['invite', '--rep']);
   expect(candidates.map(({ word }) => word)).toEqual(['--replace']);
 });
+
+it.each(['join', 'serve --join'])('does not echo a split token after "%s"', async (command) => {
+  const piece = 'secret'.repeat(10);
+  const { stderr } = await run(`${command} mokv-join-1.${piece} ${piece}`);
+  expect(stderr).toContain("'mokv serve --join TOKEN', with the token in quotes");
+  expect(stderr).not.toContain(piece);
+});

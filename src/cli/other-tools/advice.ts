@@ -1,4 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
+import { invitationPrefix } from '../../shared/text/secret-text.ts';
 import { commandIndex, flagLength, hasRedisHostFlag, withFlags } from '../arguments/argv.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
 import { orFailure } from '../errors.ts';
@@ -22,7 +23,19 @@ const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
  * mokv equivalent; otherwise returns the original error.
  */
 export async function withAdvice(context: CommandContext, error: MokvError): Promise<MokvError> {
+  if (context.argv.some((word) => word.includes(invitationPrefix)))
+    return withInvitationAdvice(error);
   return (await orFailure(adviceFor(context, error.message))) ?? error;
+}
+
+/** Also hides the pieces of an invitation that the shell has split, which `redactSecrets` cannot recognize. */
+function withInvitationAdvice({ message, hint }: MokvError): MokvError {
+  const isMisplaced = /^(unknown command|too many arguments)/.test(message);
+  return new MokvError('USAGE', message.replace(/[\w.-]{32,}/g, '…'), {
+    hint: isMisplaced
+      ? "to join, run 'mokv serve --join TOKEN', with the token in quotes if it contains spaces or line breaks"
+      : hint,
+  });
 }
 
 async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {

@@ -10,6 +10,7 @@ import { call, TestServer } from '../../../test/support/server/test-server.ts';
 import type { mokv } from '../../api/gen/messages.js';
 import { redeemMethod } from '../../api/redeem-method.ts';
 import { invitationService } from '../../api/services.ts';
+import { ConnectionUsers } from '../server/access/users/connection-users.ts';
 
 let server: TestServer;
 
@@ -141,6 +142,14 @@ describe('redeeming an invitation', () => {
       expect(await redeem(invitation, remoteRequest(replaces))).toBe('OK');
     },
   );
+
+  it('is not cut off like other connections without a user while tokens are disabled', async () => {
+    const sslPeerCertificate = (await invite(server)).token.certificate.toLegacyObject();
+    expect(new ConnectionUsers(server.users, {}).reasonToClose()).toBeDefined();
+    expect(
+      new ConnectionUsers(server.users, { sslPeerCertificate }).reasonToClose(),
+    ).toBeUndefined();
+  });
 
   it('requires the creator to still be an administrator', async () => {
     const invitation = await invite(server);

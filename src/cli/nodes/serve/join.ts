@@ -4,8 +4,8 @@ import { readContexts } from '../../../client/contexts/context-file.ts';
 import type { SavedContexts } from '../../../client/contexts/parse-contexts.ts';
 import type { ConfigInput } from '../../../node/config/config-source.ts';
 import { readManagedFile } from '../../../node/config/managed-file.ts';
-import { checkJoin, type JoinInput, joinCluster } from '../../../node/invitations/join-cluster.ts';
-import { type ConfigLoader, loadExplicitConfig } from '../../../node/invitations/joiner-config.ts';
+import { checkJoin, type JoinInput, joinCluster } from '../../../node/joining/join-cluster.ts';
+import { type ConfigLoader, loadExplicitConfig } from '../../../node/joining/joiner-config.ts';
 import { parseEnvelope } from '../../../shared/text/envelope.ts';
 import { invitationPrefix } from '../../../shared/text/secret-text.ts';
 import { readDocument, readLineBatches } from '../../arguments/read-input.ts';
@@ -114,11 +114,11 @@ async function readToken(
 
 /** Reads until the token is complete or a line is empty, so that the user need not press Ctrl-D. */
 async function readPasted(run: LocalRun): Promise<string> {
-  await writeLines(run.stderr, ['Paste the invitation, and press Enter:']);
+  await writeLines(run.stderr, ['Paste the invitation, followed by an empty line:']);
   let text = '';
   for await (const lines of readLineBatches(run, '-')) {
     text += lines.join('');
-    if (/\n\s*\n$/.test(text) || parseEnvelope(invitationPrefix, text) !== 'corrupt') break;
+    if (/\n\s*\n$/.test(text) || Buffer.isBuffer(parseEnvelope(invitationPrefix, text))) break;
   }
   return text;
 }

@@ -93,16 +93,21 @@ export class Redeemer {
       return await connection.unary(redeemMethod, { ...request, timeMs: Date.now() }, call);
     } catch (error) {
       const failure = toCallError(error, toReadError);
-      const { code, message, hint } = failure;
+      const { code } = failure;
       const isRefused = code !== 'CANCELLED' && !retryableCodes.includes(code);
       this.mayBeRedeemed ||= isSent && !isRefused && !isNotLeaderError(failure);
       if (code === 'CANCELLED') throw failure;
-      if (isSent && isRefused) throw new MokvError('CONFIG', message, { hint, cause: error });
+      if (isSent && isRefused) throw asConfigError(failure);
       return failure;
     } finally {
       connection.close();
     }
   }
+}
+
+/** The CONFIG exit code tells a supervisor that restarting the node will not help. */
+function asConfigError(cause: MokvError): MokvError {
+  return new MokvError('CONFIG', cause.message, { hint: cause.hint, cause });
 }
 
 /** Pins no cluster ID, because only the cluster that created the invitation has its serial number on record. */
@@ -132,6 +137,6 @@ function summarize(failures: readonly MokvError[]): MokvError {
   return new MokvError('UNAVAILABLE', message, {
     hint: failures.some(({ code }) => code === 'NO_LEADER')
       ? "check 'mokv status' on a member, then retry with the same invitation"
-      : "check that the members are running and that no firewall blocks these TCP ports, then retry with the same invitation; if an address is wrong, set that member's advertise-addr",
+      : "check that the members are running and that no firewall blocks these TCP ports, then retry with the same invitation; if an address is wrong, correct that member's advertise-addr or the --address flag, and invite again",
   });
 }

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { rethrowFileError } from '../../shared/files/file-error.ts';
 import { privateMode, replaceFiles } from '../../shared/files/replace-files.ts';
 import { writeManagedFile } from '../config/managed-file.ts';
+import { type Installation, removeJoinFile } from '../invitations/join-file.ts';
+import { memberFileNames } from '../invitations/member-files.ts';
 import { exists } from '../storage/directory.ts';
 import { asidePath, setAside } from '../storage/set-aside.ts';
-import { type Installation, removeJoinFile } from './join-file.ts';
-import { memberFileNames } from './member-files.ts';
 
 const secretNames: readonly string[] = [memberFileNames.caKey, memberFileNames.gossipKeys];
 

@@ -5,15 +5,16 @@ import { MokvError, withHint } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { readManagedFile } from '../config/managed-file.ts';
-import { checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
-import { findFreeLabel, install } from './install.ts';
 import {
   type Installation,
   type JoinFile,
   readJoinFile,
   removeJoinFile,
   writeJoinFile,
-} from './join-file.ts';
+} from '../invitations/join-file.ts';
+import { memberFileNames, sharedKeys } from '../invitations/member-files.ts';
+import { checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
+import { findFreeLabel, install } from './install.ts';
 import {
   type ConfigLoader,
   checkPortsAreFree,
@@ -21,7 +22,6 @@ import {
   loadExplicitConfig,
   loadJoinerConfig,
 } from './joiner-config.ts';
-import { memberFileNames, sharedKeys } from './member-files.ts';
 import { inspectPreviousNode, type JoinTarget, type PreviousNode } from './previous-node.ts';
 import { checkValidity, Redeemer } from './redeem-invitation.ts';
 

@@ -18,8 +18,8 @@ import type { InvitationToken } from '../../api/invitation-token.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { loadConfig } from '../config/load-config.ts';
 import { type ManagedFile, readManagedFile } from '../config/managed-file.ts';
+import { rejectUnfinishedJoin } from '../invitations/join-file.ts';
 import { checkJoin, joinCluster } from './join-cluster.ts';
-import { rejectUnfinishedJoin } from './join-file.ts';
 import { checkValidity } from './redeem-invitation.ts';
 
 const policy = 'p, admin, cluster, admin\n';

@@ -19,7 +19,7 @@ import {
   readManagedFile,
 } from '../config/managed-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { sharedKeys } from './member-files.ts';
+import { sharedKeys } from '../invitations/member-files.ts';
 
 /** Loads the configuration as if managed.yaml had these contents. */
 export type ConfigLoader = (managedFile: ManagedFile) => Promise<LoadedConfig>;
