@@ -33,7 +33,7 @@ const onOldestNode = {
 /** Single-module tests that need an external program, such as openssl or zsh. */
 const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
-const withEtcd = 'test/interop/{etcd*,fleet,from-etcd}.test.ts';
+const withEtcd = 'test/interop/{etcd*,first-cluster,fleet,from-etcd}.test.ts';
 
 /** The slowest files start first, so that all workers finish at about the same time. */
 const firstFiles = [

@@ -20,7 +20,16 @@ describe('the documentation', () => {
   });
 
   it('has a test for every sample', () => {
-    const tests = [undefined, 'checkout', 'debian', 'helm', 'http-clients', 'npm', 'podman'];
+    const tests = [
+      undefined,
+      'checkout',
+      'debian',
+      'helm',
+      'http-clients',
+      'machines',
+      'npm',
+      'podman',
+    ];
     const unknown = pages.flatMap(samplesOf).filter(({ marks }) => !tests.includes(marks.test));
     expect(unknown.map(({ place }) => place)).toEqual([]);
   });

@@ -7,7 +7,7 @@ import type {
 } from '../../../src/node/kv/commands/command.ts';
 import type { Compare, Condition } from '../../../src/node/kv/commands/condition.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
-import { setUser } from './subjects.ts';
+import { setUser, someTrust } from './subjects.ts';
 
 /** Edge-case keys. The set is small so that keys are often overwritten and deleted. */
 const awkwardKeys = [
@@ -179,10 +179,11 @@ const requested = fc
   .map(([command, asked]) => (asked === undefined ? command : { ...command, request: asked }));
 
 export const arbitrarySetSubject = fc
-  .tuple(fc.nat(2), fc.constantFrom('ann', 'bob'), fc.boolean())
-  .map(([version, name, removes]) => ({
+  .tuple(fc.nat(2), fc.constantFrom('ann', 'bob'), fc.boolean(), fc.boolean())
+  .map(([version, name, removes, changesTrust]) => ({
     ...setUser(version, name),
     ...(removes && { subject: undefined }),
+    ...(changesTrust && { trust: someTrust }),
   }));
 
 /** Generates every kind of command, using few keys, leases and clients so that commands interact. */

@@ -1,5 +1,25 @@
 import type { Command } from '../../../src/node/kv/commands/command.ts';
 import type { Subject } from '../../../src/node/kv/subjects.ts';
+import type { TrustChange } from '../../../src/node/kv/trust.ts';
+
+export const someTrust: TrustChange = {
+  revocations: [{ serial: '0A', user: 'bob', revokedMs: 2 ** 41, expiresMs: 2 ** 42 }],
+  invitations: [
+    {
+      serial: '0B',
+      creator: 'ann',
+      createdMs: 1,
+      expiresMs: 3,
+      replaces: 'n2',
+      usedBy: 'n2',
+      usedMs: 2,
+      attemptHash: 'hash',
+    },
+  ],
+  acceptsTokens: true,
+  pendingVoters: ['n2'],
+  formerClusterIds: ['a'],
+};
 
 /** Returns a user with every field set. The hashes are placeholders that match no secret. */
 export function someUser(name: string): Subject {

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { setUser, someTrust, someUser } from '../../../test/support/kv/subjects.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import type { Command } from './commands/command.ts';
+import { encodeBatch } from './commands/command-codec.ts';
+import { SnapshotReader } from './snapshot/snapshot-reader.ts';
+import { encodeKeys } from './snapshot/snapshot-writer.ts';
+import { Store } from './store.ts';
+import { toSubjectsMessage } from './subjects.ts';
+import { inheritTrust, noTrust, withTrustChange } from './trust.ts';
+
+const trust = withTrustChange(noTrust, someTrust);
+const setTrust = { ...setUser(0, ''), subject: undefined, trust: someTrust };
+
+function apply(store: Store, ...commands: Command[]): string[] {
+  const entry = { index: store.appliedIndex + 1, data: encodeBatch(1, commands) };
+  return store.apply(entry).outcomes.map(({ type }) => type);
+}
+
+it('survives a snapshot, and is backed up without invitations and pending voters', () => {
+  const store = raiseVersion(new Store());
+  apply(store, setTrust);
+  expect(restartOf(store).subjects.trust).toEqual(trust);
+  const backup = new SnapshotReader(1);
+  for (const chunk of encodeKeys(store.view())) backup.push(chunk);
+  const expected = { ...trust, invitations: new Map(), pendingVoters: [] };
+  expect(backup.finish().subjects.trust).toEqual(expected);
+});
+
+it('stores and hashes only what older releases do, until cluster version 12', () => {
+  const store = raiseVersion(new Store(), clusterVersions.exactWrites);
+  const certificates = [{ serial: '0A', expiresMs: 2, issuedMs: 1 }];
+  const dated = { ...setUser(0, 'ann'), subject: { ...someUser('ann'), certificates } };
+  expect(apply(store, setTrust, dated, setUser(0, 'ann'))).toEqual([
+    'rejected',
+    'rejected',
+    'done',
+  ]);
+  const hashed = JSON.stringify({
+    version: 1,
+    loginKey: 'login key 0',
+    subjects: [someUser('ann')],
+  });
+  for (const { subjects } of [store, restartOf(store)])
+    expect(JSON.stringify(toSubjectsMessage(subjects))).toBe(hashed);
+});
+
+it('takes over only the revocations in a restore without users', () => {
+  const source = { trust, clusterId: 'b' };
+  const { revocations } = someTrust;
+  expect(inheritTrust(source, false)).toEqual({ revocations });
+  expect(inheritTrust(source, true)).toEqual({
+    revocations,
+    acceptsTokens: true,
+    formerClusterIds: ['a', 'b'],
+  });
+});
+
+it('remembers the last eight clusters that it was recovered from', () => {
+  let state = noTrust;
+  for (const clusterId of '0123456789')
+    state = withTrustChange(noTrust, inheritTrust({ trust: state, clusterId }, true));
+  expect(state.formerClusterIds.join('')).toBe('23456789');
+});
