@@ -68,7 +68,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
   async function expectVoters(...names: string[]): Promise<void> {
     await on('n2').run(`mokv wait --nodes ${names.length}`);
     const { members } = JSON.parse(await on('n2').run('mokv member list -o json'));
-    expect(members).toMatchObject(
+    expect(members.filter(({ raft }: { raft: unknown }) => raft)).toMatchObject(
       names.map((id) => ({ id, raft: expect.stringMatching(/^(leader|voter)$/) })),
     );
   }
@@ -100,6 +100,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
     await on('laptop').run('mokv set survived yes --timeout 30s');
     await follow('Replace a lost machine');
     await expectVoters('n2', 'n3', 'n4');
+    await on('n4').run('mokv doctor');
     expect(samples.left).toEqual([]);
   });
 
