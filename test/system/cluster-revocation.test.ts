@@ -81,7 +81,10 @@ it('removing a user revokes its file, and mentions its leases before and after',
     typed: 'n\n',
   });
   expect(declined.stderr).toContain('sam owns 1 lease with 1 key');
-  expect(await must('user remove sam', laptop)).toContain(`  mokv lease revoke ${lease}\n`);
+  expect(await run('user remove sam', laptop)).toMatchObject({
+    stdout: 'OK removed sam\n',
+    stderr: expect.stringContaining(`'mokv lease revoke ${lease}'`),
+  });
   await must('get a', await issue('add sam --read * --write *'));
   expect(await run(`lease keep-alive ${lease}`, sam)).toMatchObject(revoked);
   expect(await must(`lease revoke ${lease}`, laptop)).toContain('1 key deleted');

@@ -181,7 +181,7 @@ it('users and tokens survive a restart, and a node with tokens disabled is repor
 
 it('removing a user closes its watch, and no node has logged a secret', async () => {
   const { ended } = await watching(asBob());
-  expect(await must('user remove bob')).toContain('Revoked every certificate');
+  expect(await must('user remove bob')).toBe('OK removed bob\n');
   expect((await ended).exit).toBe(5);
   const audits = (await Promise.all(nodes.map((node) => readFile(auditOf(node), 'utf8')))).join();
   expect(audits).toContain('CreateToken');

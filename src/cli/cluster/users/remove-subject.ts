@@ -5,7 +5,7 @@ import { type ConfirmOptions, confirm, requireConfirmable } from '../../argument
 import { withClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printResult, printWarning } from '../../output/output.ts';
+import { printNote, printResult, printWarning } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
   type Kind,
@@ -17,7 +17,6 @@ import {
 } from './subject-output.ts';
 
 const limits = {
-  leaseCommandsMax: 5,
   /** Servers truncate the list of leases at this length. */
   listedLeasesMax: 10_000,
 } as const;
@@ -59,17 +58,15 @@ export async function removeSubject(
   else {
     const leases = await readLeases(run, name);
     await printResult(run, {
-      lines: [
-        ...lines,
-        ...certificateLines(record, certificatesRevoked),
-        ...leaseLines(name, leases),
-      ],
+      lines: certificatesRevoked ? lines : [...lines, ...validCertificateLines(record)],
       record: {
         ...record,
         certificates_revoked: certificatesRevoked,
         leases: leases.map(({ id }) => `${id}`),
       },
     });
+    await printRevocationNote(run, name, certificatesRevoked);
+    if (leases.length > 0) await printNote(run, describeLeases(name, leases), leaseHint(leases));
   }
   await printWarnings(run, warnings);
 }
@@ -95,24 +92,21 @@ async function readLeases(run: Run, user: string): Promise<LeaseInfo[]> {
 
 function formatQuestion(user: string, leases: readonly LeaseInfo[]): string {
   const question = `Remove the user ${user}, revoke its credentials and cancel its watches?`;
-  return leases.length > 0 ? `${describeLeases(user, leases)}\n${question}` : question;
+  return leases.length > 0 ? `${describeLeases(user, leases)}.\n${question}` : question;
 }
 
 function describeLeases(user: string, leases: readonly LeaseInfo[]): string {
   const keys = leases.reduce((sum, { keysCount }) => sum + keysCount, 0);
   const longestMs = Math.max(...leases.map(({ remainingMs, ttlMs }) => remainingMs ?? ttlMs));
-  return `${user} owns ${count(leases.length, 'lease')} with ${count(keys, 'key')}, which will expire within ${formatTtl(longestMs)}.`;
+  return `${user} owns ${count(leases.length, 'lease')} with ${count(keys, 'key')}, which will expire within ${formatTtl(longestMs)}`;
 }
 
-function leaseLines(user: string, leases: readonly LeaseInfo[]): string[] {
-  if (leases.length === 0) return [];
-  const more = leases.length - limits.leaseCommandsMax;
-  return [
-    describeLeases(user, leases),
-    'To keep a key, set it again without a lease. To delete the keys and release any locks now:',
-    ...leases.slice(0, limits.leaseCommandsMax).map(({ id }) => `  mokv lease revoke ${id}`),
-    ...(more > 0 ? [`  and ${more} more in 'mokv lease list'`] : []),
-  ];
+function leaseHint(leases: readonly LeaseInfo[]): string {
+  const command =
+    leases.length === 1
+      ? `'mokv lease revoke ${leases[0]?.id}'`
+      : "'mokv lease revoke ID' for each in 'mokv lease list'";
+  return `to keep a key, set it again without a lease; to delete the keys and release any locks now, run ${command}`;
 }
 
 function fileRuleLines({ file_rules }: SubjectRecord): string[] {
@@ -123,11 +117,16 @@ function fileRuleLines({ file_rules }: SubjectRecord): string[] {
   ];
 }
 
-function certificateLines(
-  { name, file_rules, certificates }: SubjectRecord,
-  areRevoked: boolean,
-): string[] {
-  if (areRevoked) return [`Revoked every certificate issued to ${name} so far.`];
+function printRevocationNote(run: Run, user: string, areRevoked: boolean): Promise<void> {
+  if (areRevoked) return printNote(run, `revoked every certificate issued to ${user} so far`);
+  return printNote(
+    run,
+    'this cluster cannot revoke certificates until every member is upgraded',
+    `after the upgrade, and before reusing the name, run 'mokv cert revoke --user ${user} --force'`,
+  );
+}
+
+function validCertificateLines({ name, file_rules, certificates }: SubjectRecord): string[] {
   const serials = certificates.flatMap(({ serial, expires_ms }) =>
     expires_ms > Date.now() ? serial : [],
   );
@@ -135,13 +134,9 @@ function certificateLines(
     file_rules.length > 0
       ? 'with these permissions'
       : `with no permissions unless ${name} is added again`;
-  const recorded = [
-    `Still valid, ${permissions}: ${count(serials.length, 'certificate')}. To revoke with a CRL:`,
-    `  mokv cert revoke ${serials.join(' ')}`,
-  ];
+  if (serials.length === 0) return [];
   return [
-    ...(serials.length > 0 ? recorded : []),
-    'This cluster cannot revoke certificates until every member is upgraded. Then, before reusing the name:',
-    `  mokv cert revoke --user ${name} --force`,
+    `Still valid, ${permissions}: ${count(serials.length, 'certificate')}. To revoke:`,
+    `  mokv cert revoke ${serials.join(' ')}`,
   ];
 }

@@ -7,6 +7,7 @@ import {
   withRestoredAccess,
 } from '../../kv/subjects.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
+import { readTrust } from '../../kv/trust.ts';
 import { findRevocation } from '../access/users/revoked-certificates.ts';
 import { planRevocations, revokeDroppedUsers } from './revocation-changes.ts';
 
@@ -61,6 +62,20 @@ describe('adding a revocation', () => {
     };
     return planRevocations(state, [allOf('new', hourMs)]);
   };
+
+  it("revokes the user's unused invitations", () => {
+    const invitations = [
+      { serial: '01', creator: 'sam' },
+      { serial: '02', creator: 'sam', usedBy: 'n2' },
+      { serial: '03', creator: 'root' },
+    ].map((one) => ({ ...one, expiresMs: hourMs }));
+    const subjects = { ...noSubjects, trust: readTrust({ invitations }) };
+    const policy = { isInFile: () => false, allowsCluster: () => false };
+    expect(planRevocations({ subjects, policy, timeMs: 1 }, [allOf('sam', 1)])).toMatchObject({
+      trust: { removeInvitations: ['01'] },
+      notes: [expect.stringContaining('invitation created by sam')],
+    });
+  });
 
   it('prunes expired entries only from a long list', () => {
     expect([plan(10), plan(1000)].map(({ trust }) => trust.removeRevocations)).toEqual([

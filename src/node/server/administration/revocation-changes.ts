@@ -4,6 +4,7 @@ import { normalizeSerial } from '../../../shared/formats/serial-number.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { type RestoredAccess, type Subjects, withRestoredAccess } from '../../kv/subjects.ts';
 import {
+  type Invitation,
   noTrust,
   type RevokedCertificate,
   revocationKey,
@@ -69,11 +70,35 @@ export function planRevocations(
     .slice(0, excess);
   const names = [...new Set(dropped.map(({ user }) => user))].join(', ');
   const note = `dropped ${count(dropped.length, 'old revocation')} to stay within the limit of ${limits.revocationsMax}; before reusing a name (${names}), run 'mokv cert revoke --user NAME --force'`;
+  const invitations = openInvitations(subjects, revocations, timeMs);
   return {
-    trust: { revocations, removeRevocations: [...expired, ...dropped].map(revocationKey) },
-    notes: dropped.length > 0 ? [note] : [],
+    trust: {
+      revocations,
+      removeRevocations: [...expired, ...dropped].map(revocationKey),
+      removeInvitations: invitations.map(({ serial }) => serial),
+    },
+    notes: [
+      ...(dropped.length > 0 ? [note] : []),
+      ...invitations.map(
+        ({ creator }) =>
+          `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`,
+      ),
+    ],
     isOverLimit: dropped.length < excess,
   };
+}
+
+/** The unused invitations that the certificates' holders may have created, each of which would yield the CA key. */
+function openInvitations(
+  { trust }: Subjects,
+  revocations: readonly RevokedCertificate[],
+  timeMs: number,
+): Invitation[] {
+  const users = new Set(revocations.map(({ user }) => user));
+  return [...trust.invitations.values()].filter(
+    ({ creator, usedBy, expiresMs }) =>
+      usedBy === '' && expiresMs > timeMs && (users.has(creator) || users.has('')),
+  );
 }
 
 /** Whether the entries would revoke the certificate that the caller is using. */
@@ -143,9 +168,8 @@ export function revokeDroppedUsers(
     );
   });
   if (dropped.length === 0) return access;
-  const revocations = [
-    ...(access.trust?.revocations ?? []),
-    ...dropped.map(({ name }) => unrecordedOf(name, timeMs)),
-  ];
-  return { ...access, trust: { ...access.trust, revocations } };
+  const added = dropped.map(({ name }) => unrecordedOf(name, timeMs));
+  const revocations = [...(access.trust?.revocations ?? []), ...added];
+  const removeInvitations = openInvitations(before, added, timeMs).map(({ serial }) => serial);
+  return { ...access, trust: { ...access.trust, revocations, removeInvitations } };
 }
