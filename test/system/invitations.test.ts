@@ -85,6 +85,17 @@ it('joins although the process is killed after each step', async () => {
   expect((await second.run(['get', 'greeting'])).stdout).toContain('hello');
 });
 
+it('keeps the second node from voting, and explains why', async () => {
+  const note = 'n2 will vote once a third node joins';
+  const [wait, doctor] = await Promise.all([
+    second.run(['wait', '--nodes', '2']),
+    first.run(['doctor']),
+  ]);
+  expect(wait).toMatchObject({ code: 0, stderr: expect.stringContaining(note) });
+  expect(doctor.stdout).toContain(`notice: ${note}`);
+  expect(doctor.stdout).not.toContain('member promote');
+});
+
 it('joins through a follower, and invites a stopped or removed member again', async () => {
   const node = await newNode('n3');
   const dataDir = join(node.home, '.mokv', 'data');
@@ -99,7 +110,10 @@ it('joins through a follower, and invites a stopped or removed member again', as
   await rm(join(node.home, '.mokv', 'ca.pem'));
   await joinAndStop('--replace', 'n3');
   expect(await hasDataAside()).toBe(false);
-  expect(await first.run(['member', 'remove', 'n3', '-y'])).toMatchObject({ code: 0 });
+  expect(await first.run(['member', 'remove', 'n3', '-y'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('wipe its cert-dir'),
+  });
   await joinAndStop('--replace', 'n3');
   expect(await hasDataAside()).toBe(true);
 });

@@ -7,6 +7,7 @@ import {
 import { withClient } from '../arguments/connection-options.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
+import { warnOfCaKey } from './member/change-member.ts';
 import { describeRemoval } from './member/preview-change.ts';
 
 export const command = defineCommand({
@@ -37,4 +38,5 @@ async function leave(run: Run<ConfirmOptions>): Promise<void> {
     await gossip.leave(call);
   });
   await printResult(run, { text: `${id} left`, record: { id } });
+  if (status.managed) await warnOfCaKey(run, id);
 }

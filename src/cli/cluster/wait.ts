@@ -5,6 +5,7 @@ import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { ResolvedSecurity } from '../../client/contexts/resolve-security.ts';
 import { assess, causesOf } from '../../client/health/assess.ts';
+import { joinAlarmOf } from '../../client/health/cluster-view.ts';
 import { idsOf } from '../../client/health/finding.ts';
 import { isVoter } from '../../client/health/members.ts';
 import { promotionNotes } from '../../client/health/quorum.ts';
@@ -132,7 +133,11 @@ async function withNotReadyReasons({ cluster }: KvClient, error: MokvError): Pro
     cluster.status({ at, timeoutMs: limits.pollMs }).catch(ignoreMokvError),
   );
   const reasons = (await Promise.all(statuses)).flatMap((node) =>
-    node?.ready === false ? describeState(node.nodeId, ownState(node)) : [],
+    node?.ready === false
+      ? [describeState(node.nodeId, ownState(node)), joinAlarmOf(node)?.message ?? []]
+          .flat()
+          .join(': ')
+      : [],
   );
   return wrapError(error, { message: [error.message, ...reasons].join('; ') });
 }

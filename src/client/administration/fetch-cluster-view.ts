@@ -3,6 +3,7 @@ import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { contactMsMax, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { type CallLimits, withSharedDeadline } from '../connection/call-limits.ts';
+import { droppedConnection } from '../connection/connection-pool.ts';
 import {
   bestStatus,
   type ClockOffset,
@@ -85,7 +86,11 @@ export async function fetchClusterView(
   const queryDirectly = async ({ id, addr }: mokv.v1.IRaftServer): Promise<void> => {
     if (!id || !addr || queried.has(id)) return;
     queried.add(id);
-    const failure = await collect(id, cluster.statusAt(addr, within(nodeMs, 0.5)));
+    const budget = within(nodeMs, 0.5);
+    const query = () => collect(id, cluster.statusAt(addr, budget));
+    let failure = await query();
+    // Server discovery closes connections to nodes that are not members yet, even while they are being opened.
+    if (failure?.metadata.reason === droppedConnection) failure = await query();
     if (failure) failures.set(id, failure);
   };
   const queryThroughLeader = async (id: string): Promise<void> => {

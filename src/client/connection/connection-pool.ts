@@ -33,6 +33,7 @@ export class ConnectionPool {
       // The server moved or was removed while the call was waiting. Report UNAVAILABLE so that the call fails over.
       throw new MokvError('UNAVAILABLE', `${address} is no longer a cluster member`, {
         cause,
+        metadata: { reason: droppedConnection },
       });
     });
     return connection;
@@ -73,3 +74,6 @@ export class ConnectionPool {
     this.#connections.clear();
   }
 }
+
+/** The `reason` metadata value if `keepOnly` closed the connection that a call was waiting for. */
+export const droppedConnection = 'dropped';

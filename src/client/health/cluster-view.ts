@@ -96,3 +96,8 @@ export function rpcAddressOf(member: mokv.v1.IPoolMember): string | undefined {
 export function buildOf(member: mokv.v1.IPoolMember | undefined): Build {
   return { version: member?.tags?.[tags.version] ?? '', commit: member?.tags?.[tags.commit] ?? '' };
 }
+
+/** Returns the node's own diagnosis of why it cannot join its cluster. */
+export function joinAlarmOf(node: Status | undefined): Status['alarms'][number] | undefined {
+  return node?.alarms.find(({ kind }) => kind === 'cannot-join');
+}

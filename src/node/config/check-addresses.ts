@@ -30,6 +30,11 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
       `use 0.0.0.0:${bindAddress.port} to listen on all interfaces`;
     log.warn({ warning }, 'address');
   }
+  const { gossip, rpc } = loaded.config.advertised;
+  if (gossip.host === rpc.host && gossip.port === rpc.port) {
+    const warning = `advertise-addr: ${gossip.port} is the RPC port, so gossip cannot reach this node; omit the port`;
+    log.warn({ warning }, 'address');
+  }
   if (isNetworkNotReady(loaded)) withConfigSource(loaded, ['bind-addr'])(noNetworkError());
 }
 

@@ -19,6 +19,7 @@ export function checkValue(written: RawSetting, context: PathContext): unknown {
     throw invalidValueError(
       source,
       `${locate(source, key)}: expected ${rule.expected}, got ${shown}`,
+      rule.hintFor?.(splitList(raw)),
     );
   }
   const { data } = result;

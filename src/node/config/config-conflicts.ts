@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
+import { defaultGossipPort, type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
 import { type ConfigKeyName, securityKeys } from './config-keys.ts';
 import {
   type ConfigSources,
@@ -78,7 +78,7 @@ function findConflict(config: NodeConfig): Conflict | undefined {
     };
   }
   const conflict = listenerConflict(config);
-  return conflict && { ...conflict, hint: 'use a different port for each listener' };
+  return conflict && { hint: 'use a different port for each listener', ...conflict };
 }
 
 function findStatefulSetConflict(config: NodeConfig): ConfigKeyName | undefined {
@@ -145,12 +145,15 @@ function rejectIncompletePair(
 }
 
 /** Finds two listeners that would bind the same address and port. */
-function listenerConflict(config: NodeConfig): Omit<Conflict, 'hint'> | undefined {
+function listenerConflict(
+  config: NodeConfig,
+): (Omit<Conflict, 'hint'> & Partial<Conflict>) | undefined {
   const { bindAddress, rpcAddress, metricsAddress } = config;
   if (collide(bindAddress, rpcAddress)) {
     return {
       keys: ['bind-addr', 'rpc-port'],
       message: `bind-addr and rpc-port both use port ${rpcAddress.port} (gossip also listens on TCP)`,
+      hint: `bind-addr takes the gossip port (default: ${defaultGossipPort}); clients connect to rpc-port on the same host`,
     };
   }
   if (metricsAddress === undefined) return undefined;

@@ -239,7 +239,7 @@ describe('loadConfig with invalid values', () => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
       message: `--${key}: expected ${expected}, got ${JSON.stringify(text)}`,
-      hint: 'see mokv serve --help for all settings',
+      hint: expect.stringMatching(/^(see mokv serve --help|add the gossip port|add a host)/),
     });
   });
 

@@ -13,6 +13,7 @@ import {
   parsePort,
 } from '../../shared/net/host-port.ts';
 import { durationToMs, sizeToBytes } from '../../shared/text/quantity.ts';
+import { gossipAddressHint } from './address-hint.ts';
 
 const limits = {
   /** Minimum for remove-dead-after: long enough for gossip to detect a failure and for a node to restart. */
@@ -34,6 +35,8 @@ export interface ValueRule<T> {
   readonly schema: z.ZodType<T>;
   /** Completes "expected ..." in the validation error. */
   readonly expected: string;
+  /** Suggests a correction for an invalid value, given as a list of its items. */
+  readonly hintFor?: (items: readonly string[]) => string | undefined;
   /** Value placeholder in help. Undefined for boolean flags. */
   readonly placeholder: string | undefined;
   /** Special values, such as `stdout`, that are not expanded as paths. */
@@ -121,6 +124,7 @@ const hostPort = parsedBy<HostPort>(parseHostPort);
 export const hostPortRule: ValueRule<HostPort> = {
   schema: hostPort,
   expected: 'host:port or [IPv6]:port with a port from 1 to 65535',
+  hintFor: gossipAddressHint,
   placeholder: 'HOST:PORT',
 };
 
@@ -128,6 +132,7 @@ export const hostPortsRule: ValueRule<readonly HostPort[]> = {
   form: 'list',
   schema: z.array(hostPort),
   expected: 'a list of host:port or [IPv6]:port, with ports from 1 to 65535',
+  hintFor: gossipAddressHint,
   placeholder: 'HOST:PORT,...',
 };
 

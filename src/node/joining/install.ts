@@ -5,7 +5,7 @@ import { writeManagedFile } from '../config/managed-file.ts';
 import { type Installation, removeJoinFile } from '../invitations/join-file.ts';
 import { memberFileNames } from '../invitations/member-files.ts';
 import { exists } from '../storage/directory.ts';
-import { asidePath, setAside } from '../storage/set-aside.ts';
+import { asidePath, dataParts, setAside } from '../storage/set-aside.ts';
 
 const secretNames: readonly string[] = [memberFileNames.caKey, memberFileNames.gossipKeys];
 
@@ -56,7 +56,7 @@ function certificatesLabel(label: string): string {
 async function moveOnce(
   directory: string,
   label: string,
-  names?: readonly string[],
+  names: readonly string[] = [...dataParts, 'gossip.snapshot'],
 ): Promise<string> {
   const path = asidePath(directory, label);
   if (!(await exists(path)))

@@ -128,31 +128,6 @@ describe('startBootstrap', () => {
     expect(bootstrapped).toBeUndefined();
   });
 
-  it.each<[hosts: string[], reason: string]>([
-    [['10.0.0.1'], 'start-join-addrs lists only this node'],
-    [['localhost'], 'start-join-addrs lists only this node'],
-    [[], 'start-join-addrs is empty'],
-    [['10.0.0.1', 'n2'], 'no other node found at n2:8401'],
-  ])('warns once that a node which joins %j stays alone', async (hosts, reason) => {
-    start({ startJoinAddresses: hosts.map((host) => ({ host, port: 8401 })) });
-    await vi.advanceTimersByTimeAsync(60_000);
-    expect(log.lines).toMatchObject([{ level: 'warn', facts: { reason } }]);
-  });
-
-  it('logs each new reason for not being added, until a leader makes contact', async () => {
-    members = [memberNamed('n2', { founding })];
-    start({});
-    await vi.advanceTimersByTimeAsync(60_000);
-    members = [memberNamed('n2', { cluster: '0123456789abcdef' })];
-    await vi.advanceTimersByTimeAsync(60_000);
-    [term, members] = [3, []];
-    await vi.advanceTimersByTimeAsync(60_000);
-    expect(log.lines.map(({ facts }) => facts.reason)).toEqual([
-      'no node in the gossip pool belongs to a cluster',
-      'found a cluster through gossip, but no leader has contacted this node',
-    ]);
-  });
-
   function start({
     isUnknown: hasNewIdentity = false,
     ...keys
@@ -165,8 +140,6 @@ describe('startBootstrap', () => {
         advertised,
         bootstrap: false,
         founders: [],
-        startJoinAddresses: [],
-        statefulSet: undefined,
         electionTimeoutMs: 1000,
         ...keys,
       },

@@ -1,8 +1,8 @@
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { majorityOf } from '../../shared/cluster/majority.ts';
-import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
-import { type NodeConfig, seedsOf } from '../config/node-config.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import {
   type Configuration,
@@ -27,24 +27,12 @@ const limits = {
    */
   missingFounderMs: 2000,
   pollMs: 100,
-  /**
-   * How long to wait before logging why this node has not been added. A healthy cluster adds a joining node much
-   * sooner.
-   */
-  addedMs: 5000,
 } as const;
 
 export interface BootstrapOptions {
   readonly config: Pick<
     NodeConfig,
-    | 'nodeName'
-    | 'advertised'
-    | 'bootstrap'
-    | 'founders'
-    | 'startJoinAddresses'
-    | 'managed'
-    | 'statefulSet'
-    | 'electionTimeoutMs'
+    'nodeName' | 'advertised' | 'bootstrap' | 'founders' | 'electionTimeoutMs'
   >;
   /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
   readonly hasNewIdentity: boolean;
@@ -67,7 +55,7 @@ export function startBootstrap(options: BootstrapOptions): () => void {
     const timer = setTimeout(() => bootstrapWith([nodeName], options), waitMs);
     return () => clearTimeout(timer);
   }
-  if (!founders.includes(nodeName)) return awaitCluster(options);
+  if (!founders.includes(nodeName)) return () => undefined;
   let awaited = logMissing(options, '');
   const warned = new Set<string>();
   let waitedMs = 0;
@@ -85,54 +73,6 @@ export function startBootstrap(options: BootstrapOptions): () => void {
     bootstrapWith(founders, options);
   }, limits.pollMs);
   return () => clearInterval(timer);
-}
-
-/** Logs why this node has not been added to a cluster, once per reason. StatefulSet pods do their own logging. */
-function awaitCluster(options: BootstrapOptions): () => void {
-  const { config, replica, log } = options;
-  if (config.statefulSet !== undefined) return () => undefined;
-  let warned: string | undefined;
-  const timer = setInterval(
-    () => {
-      if (replica.status().term > 0) return clearInterval(timer);
-      const { reason, hint } = notAddedReason(options);
-      if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
-      warned = reason;
-    },
-    scaleTimeout(limits.addedMs, config),
-  );
-  return () => clearInterval(timer);
-}
-
-function notAddedReason(options: BootstrapOptions): Record<'reason' | 'hint', string> {
-  const { nodeName, advertised } = options.config;
-  const seeds = seedsOf(options.config);
-  if (isClusterKnown(options)) {
-    return {
-      reason: 'found a cluster through gossip, but no leader has contacted this node',
-      hint:
-        `the cluster needs a quorum and must be able to reach ${formatHostPort(advertised.rpc)}; ` +
-        "check 'mokv doctor' and the leader's log",
-    };
-  }
-  if (options.members().some(({ name, status }) => name !== nodeName && status === 'alive')) {
-    return {
-      reason: 'no node in the gossip pool belongs to a cluster',
-      hint: 'to create a cluster, pass the same --founders list to each founding member and start a majority of them',
-    };
-  }
-  const { gossip } = advertised;
-  const others = seeds.filter(
-    ({ host, port }) => port !== gossip.port || !(host === gossip.host || isLoopback(host)),
-  );
-  const reason =
-    others.length > 0
-      ? `no other node found at ${others.map(formatHostPort).join(', ')}`
-      : `start-join-addrs ${seeds.length > 0 ? 'lists only this node' : 'is empty'}`;
-  return {
-    reason,
-    hint: "set start-join-addrs to an existing member's bind-addr; for a new cluster, omit it or set founders",
-  };
 }
 
 /** Order-independent hash of the `founders` list. Only nodes with the same list bootstrap together. */

@@ -60,6 +60,17 @@ export class GossipAccess implements GossipOperations {
     for (const listener of this.#listeners) listener.received(change);
   }
 
+  /** @returns a function that removes the listener. */
+  listen(listener: (event: GossipEvent) => void): () => void {
+    this.#eventListeners.add(listener);
+    return () => void this.#eventListeners.delete(listener);
+  }
+
+  /** Empty while gossip is not running. */
+  get knownMembers(): readonly Member[] {
+    return this.#opened?.pool.members() ?? [];
+  }
+
   keyFingerprints(): string[] {
     return this.#pool.keyFingerprints;
   }
@@ -157,9 +168,7 @@ export class GossipAccess implements GossipOperations {
     // Buffer events until the query ID is known: this node handles its own query before `query` returns.
     const early: GossipEvent[] = [];
     let handle = (event: GossipEvent): void => void early.push(event);
-    const onEvent = (event: GossipEvent): void => handle(event);
-    const stop = (): void => void this.#eventListeners.delete(onEvent);
-    this.#eventListeners.add(onEvent);
+    const stop = this.listen((event) => handle(event));
     try {
       const id = this.#pool.query({ name, payload, wantsAck: true });
       handle = (event) => {
@@ -187,7 +196,7 @@ export class GossipAccess implements GossipOperations {
   }
 
   #tagOf(id: string, tag: string): string | undefined {
-    const member = this.#opened?.pool.members().find(({ name }) => name === id);
+    const member = this.knownMembers.find(({ name }) => name === id);
     return member?.status === 'left' ? undefined : member?.tags.get(tag);
   }
 
@@ -224,8 +233,7 @@ export class GossipAccess implements GossipOperations {
   async #join(target: HostPort): Promise<string> {
     const own = formatEndpoint(this.#member(this.id));
     const events: GossipEvent[] = [];
-    const onEvent = (event: GossipEvent): void => void events.push(event);
-    this.#eventListeners.add(onEvent);
+    const stop = this.listen((event) => void events.push(event));
     try {
       const endpoints = (await this.#pool.join(target)).map(formatEndpoint);
       if (endpoints.includes(own)) return "this is the node's own address";
@@ -234,7 +242,7 @@ export class GossipAccess implements GossipOperations {
     } catch (error) {
       return messageOf(error);
     } finally {
-      this.#eventListeners.delete(onEvent);
+      stop();
     }
   }
 

@@ -77,6 +77,17 @@ describe('the leader of a cluster with an ID', () => {
     expect(members()).toEqual(['n1']);
   });
 
+  it('explains how to remove the only voter', async () => {
+    harness.replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
+    harness.settle();
+    await expect(
+      new MemberChanges(harness.replica, () => Promise.reject()).remove('n1'),
+    ).rejects.toMatchObject({
+      message: 'the cluster would lose quorum without n1: it is the only voter',
+      hint: expect.stringContaining('mokv member promote n2'),
+    });
+  });
+
   const newMember = { id: 'n2', address: 'host:2', nonVoter: true };
 
   function membershipThatFinds(found: ProbedPeer): MemberChanges {

@@ -128,7 +128,7 @@ export function foundersTagOf({ status, tags }: Member): string | undefined {
 }
 
 /** Whether the member had cluster data when last seen. Go mökv nodes don't report this and are assumed to have data. */
-export function hasClusterData({ status, tags }: Member): boolean {
+export function hasClusterData({ status, tags }: Pick<Member, 'status' | 'tags'>): boolean {
   if (status === 'left') return false;
   return (
     tags.has(gossipTags.cluster) ||

@@ -23,6 +23,9 @@ const severities = {
   'log-not-written': 'warning',
   'mended-file': 'warning',
   'renewal-failed': 'warning',
+  'cannot-join': 'warning',
+  'gossip-blocked': 'warning',
+  'second-cluster': 'critical',
   'store-full': 'critical',
   'store-nearly-full': 'warning',
 } as const satisfies Record<string, Severity>;

@@ -27,6 +27,8 @@ export type ReadinessState =
  *   starting --leader known, read barrier passed--> ready <--caught up / lagging--> no leader, or behind
  */
 export class Readiness {
+  /** Why the node has not managed to join its cluster since startup, if known. */
+  joinProblem: string | undefined;
   readonly #node: ServingNode;
   readonly #listeners = new Set<() => void>();
   readonly #timer: Interval;
@@ -48,11 +50,12 @@ export class Readiness {
       return notReady('diverged', 'its contents differ from those of the majority');
     }
     if (!this.#node.hasStore) return notReady('loading-snapshot', 'loading a snapshot');
+    const cause = this.joinProblem ? `: ${this.joinProblem}` : '';
     if (raft.leader === undefined) {
-      return notReady('no-leader', `no leader is known in term ${raft.term}`);
+      return notReady('no-leader', `no leader is known in term ${raft.term}${cause}`);
     }
     if (!this.#caughtUp) {
-      const reason = `catching up: applied ${appliedIndex} of at least ${raft.commitIndex}`;
+      const reason = `catching up: applied ${appliedIndex} of at least ${raft.commitIndex}${cause}`;
       return notReady('replaying', reason);
     }
     if (!raft.isCurrent) return notReady('behind', `behind: ${lagText(raft)}`);

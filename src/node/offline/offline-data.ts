@@ -5,9 +5,8 @@ import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import type { Store } from '../kv/store.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { Server } from '../raft/membership/configuration.ts';
-import { Membership, noConfiguration } from '../raft/membership/membership.ts';
 import type { DurableState } from '../raft/persistence.ts';
-import { type LoadProgress, loadStore } from '../start/replica-disk.ts';
+import { type LoadProgress, loadStore, serversOf } from '../start/replica-disk.ts';
 import { preserveOwner } from '../storage/directory.ts';
 import { readDataOwner } from '../storage/node-file.ts';
 import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
@@ -108,12 +107,6 @@ export function isInUseError(error: unknown): boolean {
 export function lastLogPosition({ entries, snapshot }: DurableState): LogPosition {
   const { index, term } = entries.at(-1) ?? snapshot ?? { index: 0, term: 0 };
   return { index, term };
-}
-
-function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
-  const membership = new Membership(snapshot ?? noConfiguration);
-  membership.append(entries.filter(({ index }) => index > (snapshot?.index ?? 0)));
-  return membership.configuration.servers;
 }
 
 /**

@@ -152,7 +152,11 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
     ? `run 'mokv cert node ${founders.join(' ')}' on one machine`
     : `run 'mokv cert node ${nodeName}' on the machine with the cluster's CA key`;
   const hint = `${instruction}, then copy ~/.mokv/nodes/${nodeName} from that machine to this node's cert-dir`;
-  return withHint(error, hint);
+  const invitation =
+    founders.length > 0
+      ? ''
+      : "; or run 'mokv invite' on a member, and use the command that it prints";
+  return withHint(error, hint + invitation);
 }
 
 async function checkModel(file: string): Promise<void> {

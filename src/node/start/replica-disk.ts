@@ -1,3 +1,4 @@
+import { unusedCluster } from '../../shared/cluster/cluster-identity.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
@@ -6,6 +7,8 @@ import { checkStoreFits } from '../memory/check-fit.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
+import type { Server } from '../raft/membership/configuration.ts';
+import { Membership, noConfiguration } from '../raft/membership/membership.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { Done, ReplicaDisk } from '../replica/ports.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -37,7 +40,7 @@ export async function openData(options: OpenDataOptions): Promise<OpenedStorage>
   if (clusterId !== undefined) await finishSettingAside(dataDir, clusterId);
   checkStoreFits(config.memory, { bytes: await segmentBytesIn(dataDir), heapBytes: 0 });
   let opened = await open(options);
-  if (clusterId !== undefined && opened.durable.hardState.cluster?.id === clusterId) {
+  if (clusterId !== undefined && setAsideName(opened.durable, config.nodeName) === clusterId) {
     await opened.storage.close();
     const path = await setAside(dataDir, clusterId);
     logger.log.warn({ cluster: clusterId, path }, 'the data of this cluster was set aside');
@@ -47,6 +50,19 @@ export async function openData(options: OpenDataOptions): Promise<OpenedStorage>
     logger.log.warn({ reason: message }, 'damage was repaired');
   }
   return opened;
+}
+
+/** Returns the value of `set-aside` that selects this data, if any. */
+function setAsideName(durable: DurableState, nodeName: string): string | undefined {
+  const servers = serversOf(durable);
+  const isAlone = servers.length === 1 && servers[0]?.id === nodeName;
+  return durable.hardState.cluster?.id ?? (isAlone ? unusedCluster : undefined);
+}
+
+export function serversOf({ snapshot, entries }: DurableState): readonly Server[] {
+  const membership = new Membership(snapshot ?? noConfiguration);
+  membership.append(entries.filter(({ index }) => index > (snapshot?.index ?? 0)));
+  return membership.configuration.servers;
 }
 
 function open({ config, onFailure }: OpenDataOptions): Promise<OpenedStorage> {

@@ -55,6 +55,7 @@ import { startPeerTransport } from './peer-transport.ts';
 import { createProgressLogger, loadFittingStore, openData, replicaDisk } from './replica-disk.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
+import { startJoinChecks } from './start-join-checks.ts';
 import { startManaged } from './start-managed.ts';
 import { startServices } from './start-services.ts';
 import { openConsistencyCheck, startVerification } from './start-verification.ts';
@@ -144,18 +145,18 @@ async function startParts(
   const comparison = await openConsistencyCheck(base, replica);
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
-  const clientAddressOf = clientAddresses(config, base.gossip);
-  const quota = createQuota(config, replica);
   const node = createLocalNode(id, replica, changes, {
     ...base,
-    clientAddressOf,
-    quota,
+    clientAddressOf: clientAddresses(config, base.gossip),
+    quota: createQuota(config, replica),
     isDiverged,
   });
   base.audit.clusterId = () => node.clusterId;
   const readiness = new Readiness(node);
+  shutdown.add(() => readiness.close());
   const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
   const forwarding = startForwarding(shutdown, parts);
+  await startJoinChecks(shutdown, parts);
   const statistics = startObserving(shutdown, parts);
   const administration = new Administration(parts);
   shutdown.add(() => administration.close());
@@ -288,7 +289,6 @@ function awaitsCommit(replica: Replica, forwarding: Forwarding): boolean {
 
 function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   const { config, node, log, alarms, readiness } = parts;
-  shutdown.add(() => readiness.close());
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
   );

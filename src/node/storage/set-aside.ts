@@ -16,9 +16,9 @@ export const dataParts = ['node.json', 'log', 'high-water', 'snapshots'] as cons
 export async function setAside(
   dir: string,
   label: string,
-  names: readonly string[] = [...dataParts, 'gossip.snapshot'],
+  names: readonly string[] = dataParts,
 ): Promise<string> {
-  const final = asidePath(dir, label);
+  let final = asidePath(dir, label);
   const unfinished = `${final}.tmp`;
   await mkdir(unfinished, { recursive: true, mode: 0o700 });
   const present = new Set(await readdir(dir));
@@ -26,6 +26,7 @@ export async function setAside(
     if (present.has(name)) await rename(join(dir, name), join(unfinished, name));
   }
   await syncPath(unfinished);
+  for (let copy = 2; await exists(final); copy += 1) final = asidePath(dir, `${label}-${copy}`);
   await rename(unfinished, final);
   await syncPath(dir);
   return final;

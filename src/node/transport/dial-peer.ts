@@ -113,6 +113,17 @@ export async function dialForCalls(
   });
 }
 
+/** Whether a node's RPC port, with or without TLS, is at this address. */
+export async function isRaftPort(address: HostPort, signal: AbortSignal): Promise<boolean> {
+  const greets = async (socket: Socket): Promise<boolean> => {
+    const id = await sendHandshake(socket, 'raft');
+    socket.destroy();
+    return id !== undefined;
+  };
+  const passes = (test: typeof greets) => withConnection(address, signal, test).catch(() => false);
+  return (await passes(greets)) || passes(supportsTls);
+}
+
 /** Resolves to true if the peer recognizes the greeting. Otherwise closes the socket. */
 async function plaintextHandshake(
   socket: Socket,

@@ -16,8 +16,11 @@ const reasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host',
 };
 
-const addressInUseHint =
-  "stop the other process, or change this node's rpc-port, bind-addr and metrics-port";
+const hints: Readonly<Record<string, string>> = {
+  EADDRINUSE: "stop the other process, or change this node's rpc-port, bind-addr and metrics-port",
+  EADDRNOTAVAIL:
+    "listen on 0.0.0.0; a public or NAT address belongs in advertise-addr, and another node's in start-join-addrs",
+};
 
 /**
  * Binds a server and resolves with its port, which the OS assigns if it is 0. The caller must handle later server
@@ -42,7 +45,7 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
   const errno = errnoCodeOf(cause) ?? '';
   const code = errno === 'EACCES' ? 'FILE_PERMISSION' : 'CONFIG';
   const reason = reasons[errno] ?? messageOf(cause);
-  const hint = errno === 'EADDRINUSE' ? addressInUseHint : undefined;
+  const hint = hints[errno];
   return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, hint });
 }
 

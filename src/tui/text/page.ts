@@ -22,6 +22,7 @@ export function snapshotText(
 ): readonly string[] {
   const cluster = shownCluster(state);
   const { charset } = state.setup;
+  const promotions = cluster?.findings.filter(({ code }) => code === 'awaiting-promotion') ?? [];
   const tableLines = <Row>(all: readonly Row[], columns: readonly Column<Row>[]): string[] => {
     const { header, rows } = fitTable(columns, { rows: all, width, charset, wide: false });
     return all.length === 0
@@ -35,6 +36,7 @@ export function snapshotText(
       cluster?.nodes ?? [],
       nodeColumns({ connectedId: cluster?.connectedId, nowMs: state.nowMs, charset }),
     ),
+    ...new Set(promotions.map(({ what }) => printable(what, charset))),
     ...failureLines(state, 'cluster'),
     '',
     ...loadLines(state),

@@ -106,7 +106,7 @@ describe('member remove', () => {
 
   it('does not prompt with -y', async () => {
     expect(await mokv('member remove n3 -y')).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
-    expect(cluster.server.calls).toEqual(['removeMember']);
+    expect(cluster.server.calls).toEqual(['status', 'status', 'removeMember']);
   });
 
   it('checks that the member exists before prompting', async () => {

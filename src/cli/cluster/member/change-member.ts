@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
@@ -9,7 +9,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printNote, printResult, writeRaw } from '../../output/output.ts';
+import { printNote, printResult, printWarning, writeRaw } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
 import { previewAddition, previewRemoval, printPreview } from './preview-change.ts';
 
@@ -84,8 +84,36 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  await withClient(run, (client, call) => client.cluster.removeMember(id, call));
+  await withClient(run, ({ cluster }, call) => removeAndWarn(run, cluster, id, call));
   await printResult(run, { text: 'OK', record: { id } });
+}
+
+async function removeAndWarn(
+  run: Run,
+  cluster: ClusterClient,
+  id: string,
+  call: CallLimits,
+): Promise<void> {
+  const quick = {
+    ...call,
+    deadline: Date.now() + Math.min(limits.statusMs, (call.deadline - Date.now()) / 4),
+  };
+  const [own, any] = await Promise.all(
+    [cluster.relayedStatus(id, quick), cluster.status(quick)].map((status) =>
+      status.catch(ignoreMokvError),
+    ),
+  );
+  await cluster.removeMember(id, call);
+  // A member that is down cannot be asked, so assume that it is like the others.
+  if ((own ?? any)?.managed) await warnOfCaKey(run, id);
+}
+
+export function warnOfCaKey(run: Run, id: string): Promise<void> {
+  return printWarning(
+    run,
+    `the cert-dir of a managed node holds the cluster's CA key, so ${id} can still issue credentials`,
+    `once ${id} has stopped, wipe its cert-dir; if you cannot, or don't trust the machine, see 'mokv cert rotate-ca --help'`,
+  );
 }
 
 /** Adds the new voter before removing the old one, so that the number of voters never drops. */
@@ -107,7 +135,7 @@ export async function replaceMember(
   }
   await withClient(run, async (client, call) => {
     await addWithProgress(run, client.cluster, { id, addr, nonVoter: false }, call);
-    await client.cluster.removeMember(old, call);
+    await removeAndWarn(run, client.cluster, old, call);
   });
   await printResult(run, { text: 'OK', record });
 }

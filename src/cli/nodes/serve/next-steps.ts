@@ -4,10 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { readManagedFile } from '../../../node/config/managed-file.ts';
 import { localEndpoint } from '../../../node/managed/managed-directory.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
-import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { ignoreMokvError } from '../../../shared/errors.ts';
+import { formatHostPort, isLoopback } from '../../../shared/net/host-port.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
@@ -93,7 +95,19 @@ async function formatSteps(loaded: LoadedConfig, environment: Environment): Prom
   const where =
     settings.length > 1 ? 'In another terminal' : "On a machine with root's certificate";
   const lines = [...exports, ...commands].map((line) => `  ${line}\n`);
-  return `\n${loaded.config.nodeName} is ready. ${where}:\n\n${lines.join('')}\n`;
+  return `\n${loaded.config.nodeName} is ready. ${where}:\n\n${lines.join('')}\n${await formatInviteStep(loaded, mokv)}`;
+}
+
+async function formatInviteStep(
+  { config: { managed, bindAddress } }: LoadedConfig,
+  mokv: string,
+): Promise<string> {
+  if (managed === undefined || managed.exclusion !== undefined) return '';
+  if (!(await readManagedFile(managed.directory).catch(ignoreMokvError))) return '';
+  const restart = isLoopback(bindAddress.host)
+    ? `restart with --bind-addr 0.0.0.0:${bindAddress.port} and `
+    : '';
+  return `To add a machine, ${restart}run: ${mokv} invite\n\n`;
 }
 
 /**

@@ -3,6 +3,7 @@ import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import type { Findings, HealthContext } from '../finding.ts';
+import { isVoter } from '../members.ts';
 
 export function* configurationFindings(facts: HealthContext): Findings {
   yield* versionFindings(facts);
@@ -14,8 +15,16 @@ export function* configurationFindings(facts: HealthContext): Findings {
     severity: 'notice',
     what: `${voters} voters tolerate no more failures than ${voters - 1}`,
     evidence: `quorum is ${needed}, so ${voters - needed} can fail`,
-    fix: 'mokv member add NAME ADDR, or mokv member demote NAME',
+    fix: evenVotersFix(facts),
   };
+}
+
+function evenVotersFix({ members, status }: HealthContext): string {
+  // Demoting a live voter instead of the dead one would leave no failure tolerance.
+  const dead = members.find((one) => isVoter(one) && one.state === 'unreachable');
+  if (dead && status.role === 'leader')
+    return `if ${dead.id} has been replaced: mokv member remove ${dead.id}`;
+  return `${status.managed ? 'mokv invite' : 'mokv member add NAME ADDR'}, or mokv member demote NAME`;
 }
 
 function* versionFindings({ members }: HealthContext): Findings {

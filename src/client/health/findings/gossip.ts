@@ -1,5 +1,6 @@
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
+import { joinAlarmOf } from '../cluster-view.ts';
 import type { Finding, Findings, HealthContext } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
 import { isPoolReliable, type ReportedMember } from '../members.ts';
@@ -27,6 +28,7 @@ export function* gossipFindings(facts: HealthContext): Findings {
     if (ids.includes(member.id)) continue;
     const details =
       otherCluster(facts, member) ??
+      wrongAdvertisedPort(facts, member) ??
       (member.raft === null ? nonMember(facts, member) : poolMismatch(facts, member));
     if (details) yield { severity: 'warning', subjects: [member.id], ...details };
   }
@@ -53,7 +55,8 @@ function otherCluster(
   { status, pool }: HealthContext,
   member: ReportedMember,
 ): Details | undefined {
-  const { id, announced_addr } = member;
+  const { id, raft, gossip, announced_addr } = member;
+  if (raft === null && gossip === 'failed') return undefined;
   const other = pool?.members.find(({ name }) => name === id)?.tags?.cluster;
   if (status.clusterId === '' || !other || other === status.clusterId) return undefined;
   return {
@@ -66,6 +69,20 @@ function otherCluster(
       `keep the cluster that has your keys (check with 'mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
       `move ${id} to this cluster with --set-aside ${other}, ` +
       `or move this cluster's nodes to the other with --set-aside ${status.clusterId}`,
+  };
+}
+
+function wrongAdvertisedPort(
+  { members }: HealthContext,
+  { id, gossip_addr, announced_addr }: ReportedMember,
+): Details | undefined {
+  if (members.length < 2 || gossip_addr === null || gossip_addr !== announced_addr)
+    return undefined;
+  return {
+    code: 'gossip-failed',
+    what: `${id} advertises its RPC port as its gossip port`,
+    evidence: `both addresses are ${gossip_addr}`,
+    fix: `restart ${id} without a port in advertise-addr`,
   };
 }
 
@@ -115,7 +132,7 @@ function poolMismatch(
 /** Reports a node that is in the gossip pool but not in the Raft configuration. */
 function nonMember(facts: HealthContext, member: ReportedMember): Details | undefined {
   const { status, nodes } = facts;
-  const { id, addr, gossip, gossip_addr } = member;
+  const { id, gossip, gossip_addr } = member;
   const { clusterId, servers = [] } = nodes.get(id) ?? {};
   const evidence = `${gossip} at ${gossip_addr}`;
   const sharesMembers = servers.some((one) => status.servers.some((ours) => ours.id === one.id));
@@ -144,6 +161,29 @@ function nonMember(facts: HealthContext, member: ReportedMember): Details | unde
           : 'use a separate gossip-key-file for each cluster',
     };
   }
+  return stuckJoiner(facts, member) ?? idleNonMember(member, evidence);
+}
+
+/** Reports a node that asks to join, but that this client cannot reach or that knows why it cannot join. */
+function stuckJoiner(
+  { pool, nodes, failures }: HealthContext,
+  { id, addr, gossip, gossip_addr }: ReportedMember,
+): Details | undefined {
+  const tags = pool?.members.find(({ name }) => name === id)?.tags;
+  const cause = joinAlarmOf(nodes.get(id));
+  if (!(tags?.join || tags?.join_nonvoter) || (nodes.has(id) && !cause)) return undefined;
+  return {
+    code: 'not-a-member',
+    severity: gossip === 'alive' ? 'warning' : 'notice',
+    what: `${id} asked to join, but has not been added`,
+    evidence: cause?.message ?? failures?.get(id)?.message ?? `${gossip} at ${gossip_addr}`,
+    fix:
+      cause?.remedy ??
+      `see the log on ${id} for the cause; the members must reach its advertised addresses, ${addr} (TCP) and ${gossip_addr} (TCP and UDP); if it is gone: mokv gossip force-leave ${quoteOrPlaceholder(id, 'NAME')}`,
+  };
+}
+
+function idleNonMember({ id, addr, gossip }: ReportedMember, evidence: string): Details {
   const name = quoteOrPlaceholder(id, 'NAME');
   if (gossip === 'alive' && addr !== null) {
     return {

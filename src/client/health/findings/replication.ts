@@ -1,7 +1,7 @@
 import { faultTolerantVotersMin } from '../../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
-import { isLeaderUnreachable, unreachableFromClient } from '../cluster-view.ts';
+import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
 import { healthyVotersText, promotionNotes, quorumSeverity } from '../quorum.ts';
@@ -78,7 +78,7 @@ function explainState(facts: HealthContext, member: ReportedMember): Details | u
     case 'unreachable':
       return {
         evidence: describeUnresponsive(facts, member),
-        fix: `${restartFix([id])}; if its machine is permanently lost: ${remove}`,
+        fix: `${restartFix([id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
       };
     case 'partitioned':
       return {
@@ -115,6 +115,16 @@ function explainState(facts: HealthContext, member: ReportedMember): Details | u
     default:
       return undefined;
   }
+}
+
+function lostMachineFix(
+  { status, quorum }: HealthContext,
+  member: ReportedMember,
+  remove: string,
+): string {
+  if (isVoter(member) && quorum.voters === 1)
+    return "stop another node and run 'mokv data recover' there";
+  return status.managed ? `${remove}, then add a replacement with: mokv invite` : remove;
 }
 
 /**
@@ -173,6 +183,7 @@ function* toleranceFindings(facts: HealthContext): Findings {
 function leaderFinding(facts: HealthContext): Finding {
   const { status, pool } = facts;
   if (status.servers.length === 0) {
+    const cause = joinAlarmOf(status);
     const others = pool?.members.filter(({ name }) => name !== status.nodeId).length ?? 0;
     return {
       code: 'no-cluster',
@@ -184,6 +195,7 @@ function leaderFinding(facts: HealthContext): Finding {
         others === 0
           ? "mokv gossip join HOST:PORT, using an existing member's bind-addr"
           : 'mokv wait --ready',
+      ...(cause && { evidence: cause.message ?? '', fix: cause.remedy ?? '' }),
       check: 'leader',
     };
   }

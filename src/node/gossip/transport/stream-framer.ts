@@ -24,6 +24,16 @@ export const streamTypes = {
   label: 0xf4,
 } as const;
 
+/** Errors that point to a configuration mistake. Those about encryption use memberlist's wording. */
+export const streamErrors = {
+  unencrypted: 'Encryption is configured but remote state is not encrypted',
+  encrypted: 'Remote state is encrypted and encryption is not configured',
+  otherKey: 'No installed keys could decrypt the message',
+  http: 'the peer speaks HTTP, not gossip',
+} as const;
+
+const httpResponseByte = 'H'.charCodeAt(0);
+
 /** Size of an encrypted frame's header: a type byte and a 4-byte length. */
 export const encryptionHeaderBytes = 5;
 
@@ -70,11 +80,12 @@ export class StreamFramer {
     if (type === streamTypes.label) {
       throw new MokvError('CORRUPT', 'stream label does not match this pool');
     }
+    if (type === httpResponseByte) throw new MokvError('CORRUPT', streamErrors.http);
     if (isEncrypted && type !== streamTypes.encrypt) {
-      throw new MokvError('CORRUPT', 'Encryption is configured but remote state is not encrypted');
+      throw new MokvError('CORRUPT', streamErrors.unencrypted);
     }
     if (!isEncrypted && type === streamTypes.encrypt) {
-      throw new MokvError('CORRUPT', 'Remote state is encrypted and encryption is not configured');
+      throw new MokvError('CORRUPT', streamErrors.encrypted);
     }
     this.#offset = 1;
     yield* this.#scanBody(type);

@@ -8,7 +8,7 @@ import type { AckResp, Ping, PushPull, User } from '../core/messages.ts';
 import { compress, compressType, decompressor } from './compression.ts';
 import { decrypt, encrypt, encryptionOverheadBytes } from './encryption.ts';
 import type { Keyring } from './keyring.ts';
-import { encryptionHeaderBytes, streamTypes, userHeader } from './stream-framer.ts';
+import { encryptionHeaderBytes, streamErrors, streamTypes, userHeader } from './stream-framer.ts';
 
 const limits = {
   /** Maximum size of a TCP message after decompression (serf-wire §1.3). */
@@ -70,8 +70,7 @@ export async function decodeStream(
 function decryptFrame(frame: Buffer, keyring: Keyring | undefined): Buffer {
   const additional = frame.subarray(0, encryptionHeaderBytes);
   const plain = decrypt(keyring?.keys ?? [], frame.subarray(encryptionHeaderBytes), additional);
-  if (plain === undefined)
-    throw new MokvError('CORRUPT', 'No installed keys could decrypt the message');
+  if (plain === undefined) throw new MokvError('CORRUPT', streamErrors.otherKey);
   return plain;
 }
 

@@ -1,0 +1,114 @@
+import { setMaxListeners } from 'node:events';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
+import { messageOf } from '../../shared/errors.ts';
+import type { HostPort } from '../../shared/net/host-port.ts';
+import { seedsOf } from '../config/node-config.ts';
+import { probeSeeds, type SeedReport } from '../gossip/probe-seed.ts';
+import { isBootstrapPending } from '../membership/bootstrap.ts';
+import { BlockedGossip } from '../membership/joining/blocked-gossip.ts';
+import { diagnoseJoin, diagnosePeer } from '../membership/joining/diagnose-join.ts';
+import { SecondClusterError, SecondClusterGuard } from '../membership/joining/second-cluster.ts';
+import type { JoinProblem } from '../membership/joining/seed-problems.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
+import type { Peer } from '../transport/dial-peer.ts';
+import type { NodeParts } from './node-parts.ts';
+
+/** All values scale with the election timeout. */
+const limits = {
+  /** A healthy cluster adds a joining node much sooner than this. */
+  intervalMs: 5000,
+  probeMs: 2000,
+} as const;
+
+type ProbeSeeds = (seeds: readonly HostPort[]) => Promise<SeedReport[]>;
+
+/**
+ * Starts the checks for mistakes in addresses, ports and join settings. Must run before the node opens its ports, and
+ * rejects with CONFIG if the node would serve a second cluster. StatefulSet pods manage their own membership.
+ */
+export async function startJoinChecks(shutdown: Shutdown, parts: NodeParts): Promise<void> {
+  const { config, replica, gossip, readiness } = parts;
+  if (config.statefulSet !== undefined) return;
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  // Each seed's probe listens to the signal.
+  setMaxListeners(0, signal);
+  shutdown.add(() => stopping.abort());
+  const probe: ProbeSeeds = (seeds) =>
+    probeSeeds(seeds, {
+      bound: config.bindAddress,
+      advertised: config.advertised.gossip,
+      keyFile: config.gossipKeyFile,
+      timeoutMs: scaleTimeout(limits.probeMs, config),
+      signal,
+    });
+  const view = {
+    ...parts,
+    raft: () => replica.status(),
+    members: () => gossip.knownMembers,
+    probeSeeds: probe,
+  };
+  const guard = new SecondClusterGuard({ ...view, isRecovered: isRecovered(parts) });
+  await guard.checkStart();
+  const blocked = new BlockedGossip(view);
+  shutdown.add(gossip.listen((event) => blocked.onEvent(event)));
+  shutdown.add(readiness.onChange(() => reportProblem(parts, undefined)));
+  const checkJoin = async (): Promise<void> => {
+    const problem = await findJoinProblem(parts, probe);
+    if (!signal.aborted) reportProblem(parts, readiness.hasCaughtUp ? undefined : problem);
+  };
+  for (const check of [checkJoin, () => guard.checkRunning(), () => blocked.check()])
+    shutdown.add(repeatCheck(check, parts));
+}
+
+/** Runs a check periodically, without overlap. @returns a function that stops it. */
+function repeatCheck(
+  check: () => Promise<void>,
+  { config, log, onFailure }: NodeParts,
+): () => void {
+  let isRunning = false;
+  const run = async (): Promise<void> => {
+    if (isRunning) return;
+    isRunning = true;
+    await check().catch((error: unknown) => {
+      if (error instanceof SecondClusterError) onFailure(error);
+      else log.debug({ reason: messageOf(error) }, 'join check failed');
+    });
+    isRunning = false;
+  };
+  const timer = new Interval(() => void run(), scaleTimeout(limits.intervalMs, config));
+  return () => timer.close();
+}
+
+/** Recovery and restore write a snapshot that starts a new configuration. They don't always record the former ID. */
+function isRecovered({ node, replica }: NodeParts): boolean {
+  const { snapshotIndex, configurationIndex } = replica.status();
+  return snapshotIndex === configurationIndex || node.subjects.trust.formerClusterIds.length > 0;
+}
+
+async function findJoinProblem(
+  parts: NodeParts,
+  probe: ProbeSeeds,
+): Promise<JoinProblem | undefined> {
+  const { config, replica, transport, gossip, readiness } = parts;
+  const status = replica.status();
+  if (readiness.hasCaughtUp || status.role === 'leader') return undefined;
+  const probePeer = (peer: Peer) => transport.probe(peer, Math.max(status.term, 1));
+  // The leader can reach this node, but reads and forwarded writes also need the other direction.
+  if (status.leader !== undefined) return diagnosePeer(status.leader, probePeer);
+  if (config.bootstrap || !isBootstrapPending(status)) return undefined;
+  const reports = await probe(seedsOf(config));
+  const problem = await diagnoseJoin({ config, reports, members: gossip.knownMembers, probePeer });
+  return replica.leader === undefined ? problem : undefined;
+}
+
+function reportProblem(
+  { log, alarms, readiness, replica }: NodeParts,
+  problem: JoinProblem | undefined,
+): void {
+  if (problem && replica.leader === undefined && problem.reason !== readiness.joinProblem)
+    log.warn(problem, 'waits for a cluster to add this node');
+  readiness.joinProblem = problem?.reason;
+  alarms.set('cannot-join', problem ? [{ message: problem.reason, remedy: problem.hint }] : []);
+}
