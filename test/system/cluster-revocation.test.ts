@@ -37,11 +37,12 @@ async function issue(line: string): Promise<{ access: string }> {
 
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'mokv-cluster-revocation-'));
-  nodes = await createGossipCluster(home, ['--client-auth', 'certificate,token']);
+  nodes = await createGossipCluster(home);
   for (const node of nodes) node.spawn();
   await untilReady(nodes);
   await untilVoters(nodes[0], ['n1', 'n2', 'n3']);
   await must('set a 1');
+  await must('token enable');
   laptop = await issue('add boss --admin');
 });
 

@@ -1,7 +1,7 @@
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { RevokedCertificate } from '../kv/trust.ts';
+import type { Trust } from '../kv/trust.ts';
 import type { ManagedNode } from '../managed/managed-node.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
@@ -57,8 +57,8 @@ export interface BaseParts extends StartNodeOptions {
   readonly certificates: Certificates | undefined;
   readonly managed: ManagedNode;
   readonly revocations: Revocations | undefined;
-  /** The revocations in the Raft log at startup, whether or not they have been applied. */
-  readonly loggedRevocations: RevokedCertificate[];
+  /** The revocations and the token switch in the Raft log at startup, whether or not they have been applied. */
+  readonly loggedTrust: Trust;
   /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];
   /** The gossip pool. Unavailable until gossip has started. */

@@ -11,7 +11,8 @@ import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
-import { decodeRevocations } from '../kv/commands/command-codec.ts';
+import { decodeTrustChanges } from '../kv/commands/command-codec.ts';
+import { noTrust, type Trust, withTrustChange } from '../kv/trust.ts';
 import { ManagedNode } from '../managed/managed-node.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
@@ -30,7 +31,7 @@ import { logCatchUp, Readiness, type ReadinessState } from '../observability/rea
 import { createReplicaObserver, type ForeignCluster } from '../observability/replica-observer.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
 import { Pacer } from '../pacer/pacer.ts';
-import { entryTypes } from '../raft/entry.ts';
+import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings, withElectionTimeout, withLogBytes } from '../raft/settings.ts';
@@ -221,10 +222,18 @@ async function openBase(
   const gossip = new GossipAccess(config.nodeName, options.onLeft);
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
-  const loggedRevocations = durable.entries.flatMap(({ type, data }) =>
-    type === entryTypes.command ? decodeRevocations(data) : [],
+  const loggedTrust = readLoggedTrust(durable.entries);
+  return { base: { ...base, loggedTrust, managed: new ManagedNode(base) }, durable };
+}
+
+function readLoggedTrust(entries: readonly Entry[]): Trust {
+  const changes = entries.flatMap(({ type, data }) =>
+    type === entryTypes.command ? decodeTrustChanges(data) : [],
   );
-  return { base: { ...base, loggedRevocations, managed: new ManagedNode(base) }, durable };
+  return withTrustChange(noTrust, {
+    revocations: changes.flatMap(({ revocations = [] }) => revocations),
+    acceptsTokens: changes.findLast((one) => 'acceptsTokens' in one)?.acceptsTokens === true,
+  });
 }
 
 interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {

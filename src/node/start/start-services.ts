@@ -4,6 +4,7 @@ import type { Backups } from '../backup/backups.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { invitationRpcs } from '../invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../invitations/member-files.ts';
+import { noTrust, type Trust } from '../kv/trust.ts';
 import { MemberRotation } from '../managed/member-rotation.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
@@ -75,9 +76,9 @@ export async function startServices(
   options: StartServicesOptions,
 ): Promise<void> {
   const { config, log, authorization, node, gossip, readiness, certificates } = options;
+  const logged = (): Trust => (readiness.hasCaughtUp ? noTrust : options.loggedTrust);
   const users =
-    config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens);
-  users?.revoked.enforceLogged(options.loggedRevocations, () => readiness.hasCaughtUp);
+    config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens, logged);
   observeNode(options, users);
   // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
   // against the policy file only.

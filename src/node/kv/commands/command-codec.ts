@@ -6,7 +6,7 @@ import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { lengthDelimitedBytes, varintBytes, writeVarint } from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
-import type { RevokedCertificate } from '../trust.ts';
+import type { TrustChange } from '../trust.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { parseCommandMessage, toCommandMessage } from './command-message.ts';
 import {
@@ -130,12 +130,10 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
   }
 }
 
-/** Returns the revocations in a log entry. Skips other entries without decoding them, so it can scan a whole log. */
-export function decodeRevocations(data: Uint8Array): RevokedCertificate[] {
+/** Returns the trust changes in a log entry. Skips other entries without decoding them, so it can scan a whole log. */
+export function decodeTrustChanges(data: Uint8Array): TrustChange[] {
   if (!isBatch(data) || !mayChangeTrust(bufferOf(data).subarray(1))) return [];
-  return decodeCommands(data).commands.flatMap(
-    (one) => ('trust' in one && one.trust?.revocations) || [],
-  );
+  return decodeCommands(data).commands.flatMap((one) => ('trust' in one && one.trust) || []);
 }
 
 /** The field numbers of finish_restore and set_subject. Either comes first, because set_subject has no author. */

@@ -10,8 +10,10 @@ import {
   type SubjectChange,
   withSubjectChange,
 } from '../../../kv/subjects.ts';
+import { noTrust } from '../../../kv/trust.ts';
 import { compilePolicy } from '../policy.ts';
 import { ClusterUsers } from './cluster-users.ts';
+import { ConnectionUsers } from './connection-users.ts';
 
 const names = ['al', 'bo', 'ops', 'dev', 'filed'];
 const secrets = ['1', '2', 'password'];
@@ -109,4 +111,15 @@ it('rebuilds nothing for a trust change, and nothing of one user for a change to
   expect(readsAfter({ trust: { pendingVoters: ['n2'] } })).toBe(0);
   expect(users.policy).toBe(policy);
   expect(readsAfter({ name: 'bo', subject: readSubject({ name: 'bo' }) })).toBe(0);
+});
+
+it('tells token clients to retry while a restarted node has yet to apply "token enable"', async () => {
+  const node = createNode();
+  node.freshness.isStale = true;
+  let logged = { ...noTrust, acceptsTokens: true };
+  const users = new ClusterUsers(node, await usersOf(node), undefined, () => logged);
+  const refusal = () => new ConnectionUsers(users, {}).authenticate('secret').refusal;
+  expect(refusal()?.code).toBe('UNAVAILABLE');
+  logged = noTrust;
+  expect(refusal()?.message).toBe('tokens are disabled');
 });

@@ -1,6 +1,7 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
+import { noTrust, type Trust } from '../../../kv/trust.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
@@ -29,25 +30,34 @@ export class ClusterUsers {
   readonly revoked: RevokedCertificates;
   readonly #node: UsersNode;
   readonly #files: Pick<Authorization, 'policy'>;
+  readonly #logged: () => Trust;
   #wasFresh = false;
   #merged:
     | { file: Policy; byName: Subjects['byName']; isWhole: boolean; policy: Policy }
     | undefined;
   readonly #credentials = new CredentialIndex();
 
+  /**
+   * `logged` returns the trust changes in a restarted node's Raft log, until the node has caught up. It serves calls
+   * while it replays the log, and without a quorum it never learns that the last entries were committed.
+   */
   constructor(
     node: UsersNode,
     files: Pick<Authorization, 'policy'>,
     tokenSetting: boolean | undefined,
+    logged = (): Trust => noTrust,
   ) {
     this.#node = node;
     this.#files = files;
-    this.revoked = new RevokedCertificates(node, files);
+    this.revoked = new RevokedCertificates(node, files, logged);
+    this.#logged = logged;
     this.tokenSetting = tokenSetting;
   }
 
   get acceptsTokens(): boolean {
-    return this.tokenSetting ?? this.#node.subjects.trust.acceptsTokens;
+    return (
+      this.tokenSetting ?? (this.#node.subjects.trust.acceptsTokens || this.#logged().acceptsTokens)
+    );
   }
 
   /**

@@ -1,13 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
 import { issueTimeOf, normalizeSerial } from '../../../../shared/formats/serial-number.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
-import {
-  noTrust,
-  type RevokedCertificate,
-  revocationKey,
-  type Trust,
-  withTrustChange,
-} from '../../../kv/trust.ts';
+import { type RevokedCertificate, revocationKey, type Trust } from '../../../kv/trust.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import { RejectedCredential } from '../rejected-credential.ts';
@@ -37,9 +31,14 @@ export function findRevocation(
 export class RevokedCertificates {
   readonly #node: Pick<LocalNode, 'subjects'>;
   readonly #files: Pick<Authorization, 'policy'>;
-  #logged: { readonly trust: Trust; hasCaughtUp(): boolean } | undefined;
+  readonly #logged: () => Trust;
 
-  constructor(node: Pick<LocalNode, 'subjects'>, files: Pick<Authorization, 'policy'>) {
+  constructor(
+    node: Pick<LocalNode, 'subjects'>,
+    files: Pick<Authorization, 'policy'>,
+    logged: () => Trust,
+  ) {
+    this.#logged = logged;
     this.#files = files;
     this.#node = node;
   }
@@ -49,22 +48,12 @@ export class RevokedCertificates {
     return this.#node.subjects;
   }
 
-  /**
-   * Also enforces the revocations in the Raft log. A restarted node serves policy file users while it replays the log,
-   * and without a quorum it never learns that the last entries were committed.
-   */
-  enforceLogged(revocations: RevokedCertificate[], hasCaughtUp: () => boolean): void {
-    this.#logged = { trust: withTrustChange(noTrust, { revocations }), hasCaughtUp };
-  }
-
   /** Returns the error for the certificate's holder, or undefined if it is not revoked. */
   check(user: string, certificate: Certificate): RejectedCredential | undefined {
     const { subjects } = this.#node;
-    if (this.#logged?.hasCaughtUp()) this.#logged = undefined;
     const found =
       findRevocation(subjects, user, certificate) ??
-      (this.#logged &&
-        findRevocation({ ...subjects, trust: this.#logged.trust }, user, certificate));
+      findRevocation({ byName: subjects.byName, trust: this.#logged() }, user, certificate);
     if (found === undefined) return undefined;
     const scope = found.serial
       ? ''
