@@ -19,7 +19,7 @@ const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
 
 /** Excluded: offline commands, servers, and `bench` and `gossip events`, whose duration the user chooses. */
 const others =
-  /^(serve|dev|repl|bench|gossip events|snapshot (verify|inspect)|data |cert (?!expiry)|context (?!test)|completion|schema|__complete|__stop)/;
+  /^(serve|init|dev|repl|bench|gossip events|snapshot (verify|inspect)|data |cert (?!expiry)|context (?!test)|completion|schema|__complete|__stop)/;
 
 /** Arguments for the commands that don't accept the default argument "a". */
 const words: Readonly<Record<string, string>> = {
