@@ -27,7 +27,7 @@ const limits = {
 
 interface OpenDataOptions {
   readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'setAside' | 'memory'>;
-  readonly logger: NodeLogger;
+  readonly logger: Pick<NodeLogger, 'log'>;
   onFailure(error: unknown): void;
 }
 

@@ -46,7 +46,7 @@ export const clusterVersions = {
   current: 12,
 } as const;
 
-/** Stands in for the ID in `set-aside`, because a standalone node has no cluster ID before its first write. */
+/** Stands in for the ID in `set-aside`, for data or certificates that have no cluster ID. */
 export const unusedCluster = 'unused';
 
 const idLength = 16;
