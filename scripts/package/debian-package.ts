@@ -35,6 +35,7 @@ export async function writeDebianPackage(
   for (const script of ['postinst', 'prerm', 'postrm']) {
     writeFileSync(at(`DEBIAN/${script}`), readFileSync(`deploy/debian/${script}`), { mode: 0o755 });
   }
+  // Avoid changing this file, even its comments: dpkg would stop the upgrade to prompt everyone who has edited it.
   writeFileSync(at('DEBIAN/conffiles'), '/etc/mokv/mokv.yaml\n');
   const sums = files.map(
     ({ path, content }) =>

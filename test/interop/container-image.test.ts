@@ -46,12 +46,14 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     // The port forward simulates the published port.
     const port = await PortForward.to(await host.addressOf('mokv'));
     onTestFinished(() => port.close());
-    expect(await host.shell(`export MOKV_ENDPOINTS=${port.endpoint}\n${useOutside}`)).toBe('hello');
+    expect(await host.shell(useOutside?.replace('127.0.0.1:8400', port.endpoint))).toMatch(
+      /^hello$/m,
+    );
 
     await podman.call('healthcheck', 'run', 'mokv');
     await podman.call('kill', '--signal=SIGHUP', 'mokv');
     await logs('mokv', '"msg":"reloaded"');
-    await host.shell(blocks('Renew the certificates')[1]);
+    await host.shell('podman exec mokv mokv cert renew --force');
     await logs('mokv', 'server certificate reloaded');
     await host.shell('podman exec mokv mokv node drain n1');
     await expect(podman.call('healthcheck', 'run', 'mokv')).rejects.toMatchObject({ code: 1 });
@@ -77,9 +79,27 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     expect(heapMebibytes).toBeLessThan(1800);
   });
 
+  it('forms a cluster from invitations that survives new addresses, host names and volumes', async () => {
+    const host = await startHost();
+    await host.shell(blocks('Run three nodes')[0]);
+    await host.shell('podman exec n3 mokv set greeting hello');
+    const before = await host.addressOf('n2');
+    await host.shell('podman kill n1 n2 n3; podman wait n1 n2 n3; podman start n1 n2 n3');
+    expect(await host.addressOf('n2')).not.toEqual(before);
+    await host.shell(`
+      podman exec n2 mokv wait --nodes 3
+      podman rm --force n3
+      podman run -d --name n3 --network mokv --read-only -v n3:/var/lib/mokv mokv
+      podman exec n3 mokv wait --nodes 3`);
+    await host.shell(blocks('Replace a lost volume')[0]);
+    expect(await host.shell('podman exec n1 mokv get greeting')).toBe('hello');
+    expect(await host.shell('podman exec n1 mokv member list -o name | sort')).toBe('n1\nn2\nn3\n');
+    expect(await podman.logOf('n2')).not.toContain('mokv-join-');
+  });
+
   it('loses no write in a cluster of three whose addresses change at every start', async () => {
     const host = await startHost();
-    const [certify, variables = '', start, check] = blocks('Run three nodes');
+    const [certify, variables = '', start, check, renew, replace] = blocks('Use your own CA');
     await host.shell(certify);
     writeFileSync(join(host.directory, 'mokv.env'), variables);
     await host.shell(start);
@@ -115,11 +135,11 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
       await writer.waitForWrites(20);
     };
     await writer.waitForWrites(20);
-    await host.shell(blocks('Renew the certificates')[0]);
+    await host.shell(renew);
     await Promise.all(names.map((name) => logs(name, 'server certificate reloaded')));
     for (const name of names) await restart([name], 'stop');
 
-    await host.shell(blocks('Replace a lost volume')[0]);
+    await host.shell(replace);
     await ready((await host.addressOf('n2')).host);
     await areVoters();
     await restart(names, 'kill');

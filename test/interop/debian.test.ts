@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { shellWord } from '../../src/shared/text/shell-word.ts';
 import { runSamples } from '../support/manual/reader.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
@@ -62,6 +63,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     directory = mkdtempSync(join(tmpdir(), 'mokv-debian-'));
     [release] = await Promise.all([packagedRelease(), installDebian(at('debian'))]);
     mkdirSync(at('home'));
+    writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
     lab = await NetworkLab.create();
     workstation = await lab.machine('10.78.0.2');
     for (const [index, name] of names.entries()) {
@@ -161,8 +163,33 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     return names.filter((_, index) => ['0', pidsBefore[index]].includes(pids[index]));
   }
 
+  it('form a cluster from invitations, and rotate its CA inside the sandbox', async () => {
+    const [create = '', invite = '', redeem = '', use = ''] = samples.take(
+      'docs/running/systemd.md',
+      'Set up a cluster',
+    );
+    const on = (name: string, script: string) =>
+      operate(`ssh ${name} ${shellWord(`set -e; ${script}`)}`);
+    onTestFinished(async () => {
+      await onAll('dpkg --purge mokv; rm -rf /etc/mokv /var/lib/mokv /var/backups/mokv');
+    }, 60_000);
+    await Promise.all(
+      names.map((name) => operate(`scp mokv_*.deb ${name}:; ssh ${name} dpkg -i mokv_*.deb`)),
+    );
+    await on('n1', create);
+    for (const name of ['n2', 'n3']) {
+      const line = await on('n1', invite);
+      expect(line.replace(/mokv-join-\S+/, 'TOKEN').trim()).toBe(redeem.trim());
+      await on(name, line);
+    }
+    await on('n3', use);
+    await read('running/ca-rotation.md#In a managed cluster', first());
+    await onAll('systemctl restart mokv');
+    await on('n1', 'MOKV_ACCESS=$(cat alice-new.mokv) mokv wait --nodes 3');
+    expect(await onAll('find /etc/mokv/certs /var/lib/mokv ! -user mokv')).toEqual(['', '', '']);
+  });
+
   it('form a cluster from one configuration', async () => {
-    writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
     await read('running/own-ca.md');
     expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
       names.map(() => 'active'),
@@ -179,7 +206,8 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
   });
 
   it('run the node in a sandbox and install its man pages', async () => {
-    await read('running/systemd.md', first());
+    await read('running/systemd.md#Check a node', first());
+    await read('running/systemd.md#Change the configuration', first());
     const { stdout } = await first().run(`
       systemd-analyze verify mokv.service 2>&1
       systemd-analyze security mokv.service --offline=true | tail -1
@@ -273,6 +301,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     await read('running/upgrades.md#Upgrade');
     await moreWrites();
     expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(expect.stringContaining('~'));
+    expect((await onAll('ls /etc/mokv/certs')).join()).not.toMatch(/managed|ca-key/);
     expect(await notRestarted(before)).toEqual([]);
     expect(failures).toEqual([]);
   });

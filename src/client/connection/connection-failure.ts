@@ -181,7 +181,7 @@ function explainError(
 function caHint(cacert: string): string {
   return cacert === systemCa
     ? `the certificate is not signed by a public CA; specify the cluster's CA with ${optionNames.authority}`
-    : `${cacert} must contain the CA that signed the server's certificate`;
+    : `${cacert} must contain the CA that signed the server's certificate; if the CA was rotated, ask for a new file`;
 }
 
 function networkError(error: NodeJS.ErrnoException, address: string): MokvError {

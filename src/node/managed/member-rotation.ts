@@ -27,7 +27,7 @@ const limits = {
 export interface MemberRotationOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
-  readonly node: Pick<LocalNode, 'id' | 'readBarrier' | 'subjects'>;
+  readonly node: Pick<LocalNode, 'id' | 'leader' | 'readBarrier' | 'subjects'>;
   readonly managed: ManagedNode;
   readonly certificates: Certificates | undefined;
   readonly revocations: Revocations | undefined;
@@ -90,7 +90,8 @@ export class MemberRotation implements RotatingMember {
   async #catchUp(): Promise<void> {
     const { node, managed, log } = this.#options;
     const { rotation } = node.subjects.trust;
-    if (!managed.isManaged || rotation === this.#applied || rotation?.step === distributing) return;
+    if (!managed.isManaged || node.leader === undefined) return;
+    if (rotation === this.#applied || rotation?.step === distributing) return;
     try {
       await this.#withRotation((latest) => this.#apply(latest));
       this.#applied = rotation;
@@ -116,12 +117,15 @@ export class MemberRotation implements RotatingMember {
   async #apply(rotation: ClusterRotation | undefined, keyPem = ''): Promise<void> {
     if (rotation === undefined || rotation === this.#applied) return;
     const { directory } = this.#options.managed;
-    const { installAuthority } = await import('./rotation-files.ts');
+    const { deleteKeysSetAside, installAuthority } = await import('./rotation-files.ts');
     const local = await this.#changeFiles(() => installAuthority(directory, rotation, keyPem));
     if (local?.step === 'issue') this.#rejectCertificatesFrom(local.old);
-    if (local !== undefined && rotation.step === 'drop') {
+    if (rotation.step === 'drop') {
       const { dropOldAuthority } = await import('../../pki/rotation.ts');
-      await this.#changeFiles(() => dropOldAuthority(directory, local, new Date()));
+      await this.#changeFiles(async () => {
+        await deleteKeysSetAside(directory, rotation.oldFingerprint);
+        if (local !== undefined) await dropOldAuthority(directory, local, new Date());
+      });
     }
     this.#applied = rotation;
   }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -7,7 +7,7 @@ import type { CertificateWithKey } from '../../pki/authority.ts';
 import { readUserAuthority } from '../../pki/ca-directory.ts';
 import { readAuthority, writeCertificateAndKey } from '../../pki/certificate-files.ts';
 import { beginRotation, createNextAuthority, dropOldAuthority } from '../../pki/rotation.ts';
-import { installAuthority } from './rotation-files.ts';
+import { deleteKeysSetAside, installAuthority } from './rotation-files.ts';
 
 const create = () => createNextAuthority(new Date());
 const [old, next, other] = await Promise.all([create(), create(), create()]);
@@ -64,6 +64,17 @@ it('resumes an interrupted drop without trusting the old CA again, and leaves no
   expect(await trusted()).toBe(next.certificatePem);
   await dropOldAuthority(directory, { old: new X509Certificate(old.certificatePem) }, new Date());
   expect((await readdir(directory)).sort()).toEqual(['ca-key.pem', 'ca.pem']);
+});
+
+it.each([
+  ['the dropped CA', ['ca.pem'], old],
+  ['another cluster', ['ca-key.pem', 'ca.pem'], other],
+])('of the files set aside for %s, keeps %j', async (_, kept, pair) => {
+  const aside = join(directory, 'aside-1-certs');
+  await mkdir(aside);
+  await writeCertificateAndKey({ directory: aside, base: 'ca' }, pair, 'refuse');
+  await deleteKeysSetAside(directory, new X509Certificate(old.certificatePem).fingerprint256);
+  expect((await readdir(aside)).sort()).toEqual(kept);
 });
 
 it('leaves a later offline rotation alone', async () => {

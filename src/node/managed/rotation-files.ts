@@ -1,7 +1,17 @@
 import { X509Certificate } from 'node:crypto';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { loadAuthority } from '../../pki/authority.ts';
-import { type Rotation, readRotation, trustedMarkerPath } from '../../pki/ca-directory.ts';
+import {
+  authorityPaths,
+  findCertificateForKey,
+  type Rotation,
+  readRotation,
+  rotationPaths,
+  trustedMarkerPath,
+} from '../../pki/ca-directory.ts';
 import { isPresent, readAuthority } from '../../pki/certificate-files.ts';
+import { readCertificates } from '../../pki/inspect-certificate.ts';
 import { writeNewFile } from '../../pki/private-file.ts';
 import {
   beginRotation,
@@ -46,6 +56,21 @@ export async function installAuthority(
     await writeNewFile({ path, text: '', access: 'public', ifPresent: 'replace' });
   if (target.step === 'issue' || target.step === 'drop') await signWithNewAuthority(directory);
   return readRotation(directory);
+}
+
+/** Deletes the dropped CA's key from the files that `invite --replace` has set aside. Other clusters' keys are kept. */
+export async function deleteKeysSetAside(directory: string, oldFingerprint: string): Promise<void> {
+  for (const name of await readdir(directory)) {
+    if (!/^aside-.+-certs$/.test(name)) continue;
+    const aside = join(directory, name);
+    const { certificate, key } = authorityPaths(aside);
+    const trusted = await readCertificates(certificate).catch(() => []);
+    const dropped = trusted.filter(({ fingerprint256 }) => fingerprint256 === oldFingerprint);
+    if (dropped.length === 0) continue;
+    for (const path of [key, rotationPaths(aside, 'old').key, rotationPaths(aside, 'new').key]) {
+      if (await findCertificateForKey(dropped, path)) await rm(path);
+    }
+  }
 }
 
 async function checkKey(certificatePem: string, keyPem: string): Promise<void> {

@@ -6,7 +6,6 @@ import { createNextAuthority } from '../../../pki/rotation.ts';
 import {
   checkStepOrder,
   distributing,
-  nextRotationStep,
   type RotationStep,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -166,10 +165,10 @@ export async function showClusterProgress(
   const nodes = progressOf(survey);
   const users = survey.rotation.trustedMs > 0 ? await readOutdatedUsers(run, survey.rotation) : [];
   const connected = connectedUsers(survey);
-  const idle =
-    last === distributing
-      ? []
-      : ["no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"];
+  const isApplied = last !== distributing && nodes.every(({ lacks }) => lacks === null);
+  const advice = step
+    ? adviceAfter(step, users, directory)
+    : ["no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"];
   const lines = [
     ...nodes.map(
       ({ id, lacks }) => `${id} ${lacks ?? (step ? stepResults[step] : 'uses the current CA')}`,
@@ -177,15 +176,15 @@ export async function showClusterProgress(
     ...(connected.length > 0
       ? [`still connected with a certificate of the old CA: ${formatUsers(connected)}`]
       : []),
-    ...(step ? adviceAfter(step, users, directory) : idle),
+    ...(isApplied ? advice : []),
   ];
   await printResult(run, {
     lines,
     record: { step: step ?? 'none', made: [], nodes, outdated_users: users },
   });
   requireReachable(survey);
-  if (last !== distributing && nodes.every(({ lacks }) => lacks === null)) return;
-  const unfinished = last === distributing ? nextRotationStep(last) : last;
+  if (isApplied) return;
+  const unfinished = last === distributing ? 'trust' : last;
   throw new MokvError('UNHEALTHY', `${unfinished} did not finish`, {
     hint: `mokv cert rotate-ca ${unfinished}`,
   });

@@ -132,7 +132,7 @@ export function requireReachable({ unreachable, hasQuorum }: Survey, force = fal
     unreachable.map(({ id, lacks }) => `${id} ${lacks}`).join('; '),
     {
       hint: hasQuorum
-        ? `start ${names} and run the command again; if a member is gone for good, run 'mokv member remove ${first.id}', or skip it with --force`
+        ? `bring ${names} back ('mokv doctor' shows how) and run the command again; or run 'mokv member remove ${first.id}', or skip it with --force`
         : `a CA rotation needs a direct connection to a majority of the voters, even with --force; check ${names}`,
     },
   );
