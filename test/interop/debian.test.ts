@@ -176,6 +176,14 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     await Promise.all(
       names.map((name) => operate(`scp mokv_*.deb ${name}:; ssh ${name} dpkg -i mokv_*.deb`)),
     );
+    for (const [mistake, message] of [
+      ['sudo mokv invite', "run 'sudo mokv init'"],
+      ['systemctl start mokv; journalctl --sync; journalctl -u mokv', "run 'sudo mokv init'"],
+      ['sudo -u nobody mokv init', 'requires root'],
+      ['sudo mokv init --bind-addr 0.0.0.0:9401', 'would override --bind-addr'],
+    ]) {
+      expect((await first().run(`set +e; exec 2>&1; ${mistake}`)).stdout).toContain(message);
+    }
     await on('n1', create);
     for (const name of ['n2', 'n3']) {
       const line = await on('n1', invite);

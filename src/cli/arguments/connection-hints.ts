@@ -78,6 +78,8 @@ function connectionHint(
 
 function serviceCredentialsHint(): string | undefined {
   const isEnabled = existsSync('/etc/systemd/system/multi-user.target.wants/mokv.service');
-  if (!isEnabled || process.getuid?.() === 0) return undefined;
+  if (process.getuid?.() === 0 && existsSync(systemCertDir))
+    return "to set up this machine's node, run 'sudo mokv init'; to reach an existing cluster, run 'mokv context import FILE' with an access file";
+  if (!isEnabled) return undefined;
   return `run 'mokv context import FILE' with an access file; on a managed node, sudo also works (it uses ${systemCertDir})`;
 }

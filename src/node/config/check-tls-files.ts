@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
+import { systemCertDir } from '../../client/contexts/local-node.ts';
 import { nodeIdOfCertificate, parseSubjectAltNames } from '../../pki/certificate-names.ts';
 import {
   allowsPurpose,
@@ -110,6 +111,13 @@ function certificateWarnings(content: TlsContent, now: Date): string[] {
  */
 function explainMissing(error: unknown): never {
   if (!isMissingFile(error)) throw error;
+  if (error.message.includes(`${systemCertDir}/`)) {
+    throw withHint(
+      error,
+      "run 'sudo mokv init' to create a cluster, or the line that 'mokv invite' prints on a member to join one; " +
+        "with your own CA, copy the files from 'mokv cert node NAME'",
+    );
+  }
   throw withHint(
     error,
     "run 'mokv cert init' to create the certificates for a new cluster, or pass --insecure to run without TLS " +

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defaultCertDir, systemCertDir } from '../../../client/contexts/local-node.ts';
+import { readConfigFile } from '../../../node/config/config-file.ts';
 import {
   configFileKey,
   configKeyNames,
@@ -10,6 +11,7 @@ import type { ConfigInput } from '../../../node/config/config-source.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { managedFileIn, readManagedFile } from '../../../node/config/managed-file.ts';
 import { findExistingName, type InitResult, initNode } from '../../../node/start/init-node.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
@@ -61,9 +63,11 @@ As root, reads ${systemConfigFile} if it exists, and acts as the owner of cert-d
 async function init(run: LocalRun<typeof initFlags>): Promise<void> {
   const cliDirectory = defaultCertDir(run.environment);
   const hasDefaultCa = existsSync(`${cliDirectory}/ca.pem`);
+  const given = withSystemConfig(settingsOf(run.options), hasDefaultCa);
+  await rejectOverriddenFlags(given);
   const { flags, notes } = await joinIfInvited(
     run,
-    withSystemConfig(settingsOf(run.options)),
+    given,
     takeJoinOption(run.options.join),
     becomeOwnerOf,
   );
@@ -103,13 +107,34 @@ async function init(run: LocalRun<typeof initFlags>): Promise<void> {
   }
 }
 
-/** As root, defaults to the systemd service's config file. */
-function withSystemConfig(flags: NodeFlags): NodeFlags {
+/** As root or the service's user, defaults to the systemd service's config file. */
+function withSystemConfig(flags: NodeFlags, hasOwnNode: boolean): NodeFlags {
   const isChosen = ([configFileKey, 'cert-dir'] as const).some(
     (key) => flags[key] !== undefined || configVariables()[environmentNameOf(key)],
   );
-  const isSystem = !isChosen && process.getuid?.() === 0 && existsSync(systemConfigFile);
-  return isSystem ? { ...flags, [configFileKey]: systemConfigFile } : flags;
+  if (isChosen || !existsSync(systemConfigFile)) return flags;
+  const owner = statSync(systemCertDir, { throwIfNoEntry: false })?.uid;
+  if ([0, owner].includes(process.getuid?.()))
+    return { ...flags, [configFileKey]: systemConfigFile };
+  if (hasOwnNode) return flags;
+  // A forgotten sudo would otherwise spend the invitation on a directory that the service never reads.
+  throw new MokvError('USAGE', 'setting up the mokv service requires root', {
+    hint: 'run the command with sudo, or pass --cert-dir ~/.mokv for a node that you start yourself',
+  });
+}
+
+/** The config file takes precedence over remembered settings, so the node would ignore a flag that contradicts it. */
+async function rejectOverriddenFlags(flags: NodeFlags): Promise<void> {
+  const path = flags[configFileKey] ?? configVariables()[environmentNameOf(configFileKey)];
+  // cert-dir is never remembered, so the node gets that flag again.
+  const entries = path
+    ? (await readConfigFile(String(path))).filter(({ key }) => key !== 'cert-dir')
+    : [];
+  const entry = entries.find(({ key, value }) => String(flags[key] ?? value) !== String(value));
+  if (entry === undefined) return;
+  throw new MokvError('USAGE', `${path} would override --${entry.key} when the node starts`, {
+    hint: `change ${entry.key} in that file instead`,
+  });
 }
 
 /** Drops root privileges for good, so that the node's user owns the new files and the checks use its permissions. */
