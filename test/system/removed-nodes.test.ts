@@ -37,6 +37,10 @@ describe('a removed node', () => {
     await n1.run(['set', 'k', 'new']);
     n3.spawn();
     await untilRefused(n3, 'n3');
+    const client = new RawClient(n3.endpoint, home);
+    await expect(
+      client.unary(kvService.get, { key: 'k' }).finally(() => client.close()),
+    ).rejects.toThrow('n3 has no leader because it was removed');
   });
 
   it('rejects reads if it was removed while running', async () => {

@@ -17,6 +17,28 @@ export function removedNodeError(id: string): MokvError {
   });
 }
 
+/** Rewords NO_LEADER for a node that was removed or has never joined, so that it does not suggest a lost quorum. */
+export function nonMemberError(
+  error: unknown,
+  node: Pick<LocalNode, 'id' | 'status'>,
+): MokvError | undefined {
+  if (!(error instanceof MokvError) || error.code !== 'NO_LEADER') return undefined;
+  const reword = (reason: string, hint: string): MokvError =>
+    new MokvError(error.code, `${node.id} has no leader because ${reason}`, { hint, cause: error });
+  const { configuration, isRemoved } = node.status().raft;
+  if (isRemoved) {
+    return reword(
+      'it was removed from the cluster',
+      `use a current member; 'mokv doctor' there shows how to add ${node.id} again`,
+    );
+  }
+  if (configuration.servers.length > 0) return undefined;
+  return reword(
+    'it has not joined a cluster yet',
+    "check the node's log: it is waiting for a majority of the founding members, or to be added to a cluster",
+  );
+}
+
 /** The error for a revision that is older than this node's history. */
 export function compactedError(node: LocalNode, revision: number): MokvError {
   const { compactedRevision } = node.history;

@@ -18,6 +18,7 @@ import { type ClusterAction, clusterObject, type KeyAction } from '../access/pol
 import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
+import { nonMemberError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
 import type { LongLivedKind } from '../memory/client-memory.ts';
@@ -302,7 +303,7 @@ export class CallContext {
       this.auditAuthentication(undefined, error.attempt);
     }
     const { node } = this.#interceptor;
-    const status = toCallStatus(notJoinedError(error, node) ?? withClientAddress(error, node));
+    const status = toCallStatus(nonMemberError(error, node) ?? withClientAddress(error, node));
     this.#record(status.code, error);
     return status;
   }
@@ -421,20 +422,6 @@ function checkUser(
     case 'public':
       return;
   }
-}
-
-/** Rewords NO_LEADER for a node that has never joined a cluster, so that it does not suggest a lost quorum. */
-function notJoinedError(error: unknown, node: Interceptor['node']): MokvError | undefined {
-  if (!(error instanceof MokvError) || error.code !== 'NO_LEADER') return undefined;
-  if (node.status().raft.configuration.servers.length > 0) return undefined;
-  return new MokvError(
-    error.code,
-    `${node.id} has no leader because it has not joined a cluster yet`,
-    {
-      hint: "check the node's log: it is waiting for a majority of the founding members, or to be added to a cluster",
-      cause: error,
-    },
-  );
 }
 
 /** Looks up a server's advertised client address. */
