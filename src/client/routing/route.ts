@@ -112,7 +112,7 @@ export class Route {
     const reasons = joinMessages(failures);
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
     const metadata = refused ? { refused } : undefined;
-    const { hint } = failures.find(isWrongCluster) ?? first;
+    const { hint } = failures.find(isWrongCluster) ?? failures.find(isIncompatible) ?? first;
     return new MokvError('UNAVAILABLE', reasons, { hint, cause: first, metadata });
   }
 
