@@ -15,6 +15,7 @@ export interface AuditedCaller {
     readonly token?: { readonly id: string; readonly hash: string };
     readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'> & {
       readonly valid_from?: string;
+      readonly valid_to?: string;
     };
   };
 }

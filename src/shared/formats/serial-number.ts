@@ -1,8 +1,9 @@
 const timeBytes = 6;
-const dayMs = 24 * 60 * 60 * 1000;
+const hourMs = 60 * 60 * 1000;
+const dayMs = 24 * hourMs;
 
-/** How far cfssl, and releases whose serial numbers are entirely random, backdate certificates. */
-const assumedBackdateMs = 5 * 60 * 1000;
+/** How far releases whose serial numbers are entirely random backdate certificates. */
+const backdateMaxMs = 5 * 60 * 1000;
 
 /**
  * Generates 110 random bits followed by the current time (see `issueTimeOf`). RFC 5280 §4.1.2.2 requires a positive
@@ -19,10 +20,12 @@ export function newSerial(randomBytes: (size: number) => Buffer, nowMs: number):
  * Returns when a certificate was issued, in Unix milliseconds. The start of its validity is backdated and rounded, so it
  * cannot tell a certificate issued just before a revocation from its replacement, and is only the fallback.
  */
-export function issueTimeOf(serial: string, notBeforeMs: number): number {
+export function issueTimeOf(serial: string, notBeforeMs: number, notAfterMs: number): number {
   const embeddedMs = Number.parseInt(serial.slice(-2 * timeBytes), 16);
-  const isPlausible = embeddedMs >= notBeforeMs && embeddedMs < notBeforeMs + dayMs;
-  return isPlausible ? embeddedMs : notBeforeMs + assumedBackdateMs + 999;
+  if (embeddedMs >= notBeforeMs && embeddedMs < notBeforeMs + dayMs) return embeddedMs;
+  // Backdating shows as an excess over a lifetime of whole hours. Assuming more would let a certificate escape revocation.
+  const excessMs = (notAfterMs - notBeforeMs) % hourMs;
+  return notBeforeMs + (excessMs <= backdateMaxMs ? excessMs : 0) + 999;
 }
 
 /** Formats a serial number as Node.js and OpenSSL do: uppercase, whole bytes, no leading zero bytes. */

@@ -28,6 +28,22 @@ function restore(
   return withRestoredAccess(before, revokeDroppedUsers(before, access, 9 * hourMs));
 }
 
+it.each([
+  ['no backdating', 0, 0],
+  ['30 seconds of backdating', 30_000, 0],
+  ['five minutes of backdating', 300_000, 0],
+  ['an arbitrary end date', 0, 1_234_000],
+])('tells a revoked certificate with %s from its replacement', (_, backdateMs, extraMs) => {
+  const state = restore(noSubjects, [], [allOf('sam', hourMs)]);
+  const isRevoked = (issuedMs: number): boolean =>
+    findRevocation(state, 'sam', {
+      serialNumber: '0A',
+      valid_from: new Date(issuedMs - backdateMs).toUTCString(),
+      valid_to: new Date(issuedMs + 24 * hourMs + extraMs).toUTCString(),
+    }) !== undefined;
+  expect([hourMs - 1000, hourMs + 1].map(isRevoked)).toEqual([true, false]);
+});
+
 describe('a restore with users', () => {
   const sam = readSubject({ name: 'sam', createdMs: 2, certificates: [{ serial: '0A' }] });
   const otherSam = readSubject({ name: 'sam', createdMs: 1 });

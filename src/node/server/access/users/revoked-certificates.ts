@@ -6,13 +6,14 @@ import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import { RejectedCredential } from '../rejected-credential.ts';
 
-type Certificate = Pick<PeerCertificate, 'serialNumber'> & { readonly valid_from?: string };
+type Certificate = Pick<PeerCertificate, 'serialNumber'> &
+  Partial<Pick<PeerCertificate, 'valid_from' | 'valid_to'>>;
 
 /** Finds the entry that revokes a user's certificate. */
 export function findRevocation(
   { byName, trust: { revocations } }: Pick<Subjects, 'byName' | 'trust'>,
   user: string,
-  { serialNumber: serial, valid_from = '' }: Certificate,
+  { serialNumber: serial, valid_from = '', valid_to = '' }: Certificate,
 ): RevokedCertificate | undefined {
   if (revocations.size === 0) return undefined;
   const bySerial =
@@ -24,7 +25,8 @@ export function findRevocation(
   // Recorded certificates are revoked by serial number, so a slow clock cannot invalidate a new access file.
   if (byName.get(user)?.certificates.some((one) => normalizeSerial(one.serial) === serial))
     return undefined;
-  return issueTimeOf(serial, Date.parse(valid_from)) <= byUser.revokedMs ? byUser : undefined;
+  const issuedMs = issueTimeOf(serial, Date.parse(valid_from), Date.parse(valid_to));
+  return issuedMs <= byUser.revokedMs ? byUser : undefined;
 }
 
 /** Checks client certificates against this node's copy of the cluster's revocations, however stale it is. */
