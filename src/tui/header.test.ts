@@ -6,6 +6,7 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../test/support/tui/example-dashboard.ts';
+import { MokvError } from '../shared/errors.ts';
 import { textOf } from '../terminal/styled-text.ts';
 import { widthOf } from '../terminal/terminal-text.ts';
 import { failureText, pageHeader as header, oneLine, quorumText } from './header.ts';
@@ -37,6 +38,20 @@ describe('header segments', () => {
       { type: 'disconnected', reason: 'connection refused', retryAtMs: exampleNowMs + 9000 },
     ]);
     expect(header(stale, 60)).toBe('prod ▸ n1  STALE 7s, retry in 2s (connection refused)  ⟳2s');
+  });
+
+  it.each([
+    ['the certificate of "sam" has been revoked', '(credential rejected)'],
+    [
+      'n1:8400 rejected sam.pem: the certificate for "sam" expired on 2027-01-30',
+      '(credential expired)',
+    ],
+  ])('do not report an outage when %s', (reason, summary) => {
+    const cause = new MokvError('UNAUTHENTICATED', reason);
+    const stale = arrive(calm, exampleNowMs, [
+      { type: 'disconnected', reason, cause, retryAtMs: exampleNowMs },
+    ]);
+    expect(JSON.stringify(headerProps(stale))).toContain(summary);
   });
 
   it('show the displayed time when frozen', () => {

@@ -1,3 +1,4 @@
+import { MokvError } from '../shared/errors.ts';
 import {
   formatAge,
   formatClock,
@@ -89,7 +90,7 @@ export function failureText(
 ): string | undefined {
   if (failure === undefined) return undefined;
   const message = printable(failure.message, setup.charset);
-  if (failure.type === 'denied') return `denied: ${message}`;
+  if (failure.type === 'denied' || rejectionOf(failure.cause)) return `denied: ${message}`;
   const age = latest === undefined ? '' : `, ${formatAge(Math.max(nowMs - latest.atMs, 0))} old`;
   return `no response${age}: ${message}`;
 }
@@ -187,11 +188,18 @@ function connectionText(
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
+      const rejection = rejectionOf(connection.cause);
       if (detail === 'brief' && cluster.latest === undefined && keys.latest === undefined)
-        return `cannot connect, retry in ${retry}s`;
-      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? 'unreachable' : reason})`;
+        return `${rejection ?? 'cannot connect'}, retry in ${retry}s`;
+      return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? (rejection ?? 'unreachable') : reason})`;
     }
   }
+}
+
+/** Summarizes an authentication failure, so that it doesn't look like an outage. */
+function rejectionOf(cause: unknown): string | undefined {
+  if (!(cause instanceof MokvError) || cause.code !== 'UNAUTHENTICATED') return undefined;
+  return cause.message.includes(' expired') ? 'credential expired' : 'credential rejected';
 }
 
 function clusterSegments(cluster: ClusterState): readonly Segment[] {
