@@ -30,7 +30,7 @@ export function explainUnsupported<Failure>(error: Failure, method: Feature): Fa
     : isUnknown && unsupportedMessages[method];
   if (!message) return error;
   return new MokvError('UNIMPLEMENTED', message, {
-    hint: "upgrade all members to this version of mokv; 'mokv status' shows their versions",
+    hint: "upgrade all members to this version of mokv; 'mokv member list' shows their versions",
     cause: error,
   });
 }

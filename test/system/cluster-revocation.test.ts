@@ -73,6 +73,14 @@ it('inspects and revokes access files without the CA key, even in UTF-16', async
   expect(await must('cert revocations -o name')).toBe(`${serial}\n`);
 });
 
+it.each([
+  ['cert inspect ~/lost.mokv', 0, 'mokv cert revocations'],
+  ['cert renew ~/lost.mokv', 2, 'mokv user issue sam --out FILE'],
+  ['user revoke sam', 2, 'mokv cert revoke --user'],
+])('%s names the command for the job', async (line, exit, command) => {
+  expect(await run(line)).toMatchObject({ exit, stderr: expect.stringContaining(command) });
+});
+
 it('removing a user revokes its file, and mentions its leases before and after', async () => {
   const sam = await issue('issue sam');
   const lease = (await must('lease grant 1h', sam)).trim();

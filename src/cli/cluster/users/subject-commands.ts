@@ -116,11 +116,11 @@ export function buildGrant({
   };
 }
 
-function requirePermissionFlag(options: PermissionOptions): PermissionOptions {
+function requirePermissionFlag(options: PermissionOptions, alternative = ''): PermissionOptions {
   const { read, write, admin, observe, role } = options;
   if (read || write || admin || observe || role) return options;
   throw new MokvError('USAGE', 'no permissions specified', {
-    hint: 'specify at least one, such as --read config/ or --observe',
+    hint: `specify at least one, such as --read config/ or --observe${alternative}`,
   });
 }
 
@@ -129,7 +129,9 @@ async function revokePermissions(
   kind: Kind,
   name: string,
 ): Promise<void> {
-  const { grant, grantRoles } = buildGrant(requirePermissionFlag(run.options));
+  const alternative =
+    kind === 'user' ? '; to revoke certificates instead: mokv cert revoke --user NAME' : '';
+  const { grant, grantRoles } = buildGrant(requirePermissionFlag(run.options, alternative));
   const [subject] = await readSubjects(run, kind, name);
   // Find the stored rule for each permission to revoke. The CLI expands the argument `a/` to `a/*`, but a rule created
   // through the API may be for the literal key `a/`. Revoke that rule if there is none for `a/*`.

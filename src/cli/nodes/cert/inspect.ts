@@ -12,7 +12,7 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
 import { wrapError } from '../../errors.ts';
-import { isJson, printJsonList, printWarning, write } from '../../output/output.ts';
+import { isJson, printJsonList, printNote, printWarning, write } from '../../output/output.ts';
 import { dirFlag, resolveCertDir } from './directory.ts';
 import { type CredentialFile, indexBySerial, readCredential } from './read-credential.ts';
 
@@ -90,6 +90,8 @@ async function inspectCertificates(
     return printJsonList(run, 'certificates', certificates.map(certificateRecord));
   }
   await write(run.stdout, `${blocks.join('\n\n')}\n`);
+  if (certificates.some(({ access }) => access))
+    await printNote(run, "revocation was not checked; see 'mokv cert revocations'");
 }
 
 /** Looks up a serial number in the certificate directory. Anything else is a path. */

@@ -1,10 +1,13 @@
 import { dirname, resolve } from 'node:path';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { daysFlag, dirFlag, resolveCertDir, validityMsOf } from './directory.ts';
+import { readCredential } from './read-credential.ts';
 
 const flags = [
   dirFlag,
@@ -39,6 +42,7 @@ export const renewCommand = defineCommand({
 });
 
 async function renew(run: LocalRun<typeof flags>, files: readonly string[]): Promise<void> {
+  for (const file of files) await rejectAccessFile(run, resolve(file));
   const directory = resolveCertDir(run);
   const renewals = await renewCertificates({
     directory,
@@ -54,6 +58,14 @@ async function renew(run: LocalRun<typeof flags>, files: readonly string[]): Pro
   }));
   const lines = [...renewals.map(formatRenewal), formatNextStep(renewals, directory)];
   await printResult(run, { lines, record: { certificates } });
+}
+
+async function rejectAccessFile(run: LocalRun, path: string): Promise<void> {
+  const file = await orFailure(readCredential(run, path));
+  if (file instanceof MokvError || file.access === undefined) return;
+  throw new MokvError('CONFIG', `${path} is an access file, which cannot be renewed`, {
+    hint: `an administrator can issue a new one: mokv user issue ${file.access.user} --out FILE`,
+  });
 }
 
 function formatRenewal({ path, state, notAfter }: Renewal): string {

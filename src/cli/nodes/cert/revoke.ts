@@ -214,7 +214,7 @@ function crlLines(list: CrlRecord, { enforced, revocations, targets }: Report): 
     ...listedOnly.map((serial) => `revoked ${serial}`),
     `made ${list.file}: list ${list.number} with ${count(list.serials.length, 'certificate')}, the next one is due on ${due}`,
     enforced
-      ? 'this cluster does not need the CRL; copy it only to nodes that set tls-crl-file'
+      ? 'this revocation is already in effect; copy the CRL only to nodes that set tls-crl-file'
       : 'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically',
     ...servers.map(
       ({ word }) =>
