@@ -96,6 +96,8 @@ export class MemberRotation implements RotatingMember {
       await this.#withRotation((latest) => this.#apply(latest));
       this.#applied = rotation;
     } catch (error) {
+      // Without a leader, the node cannot tell whether it has missed a step.
+      if (error instanceof MokvError && error.code === 'NO_LEADER') return;
       const reason = messageOf(error);
       if (reason !== this.#loggedFailure) log.warn({ reason }, 'CA rotation step not applied');
       this.#loggedFailure = reason;
