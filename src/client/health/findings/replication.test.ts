@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import * as example from '../../../../test/support/client/example-view.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../assess.ts';
 
@@ -47,4 +48,14 @@ it('reports a voter that is loading a snapshot and one that is not applying entr
     'n2, a voter, is loading a snapshot|5000 entries behind commit index 5000',
     'n3, a voter, is lagging|4990 entries and 4.2s behind commit index 5000',
   ]);
+});
+
+it('suggests reconnecting before recovery if a node without a quorum has a new address', () => {
+  const { status, pool, member, viewOf } = example;
+  const view = viewOf({
+    status: { ...status, role: 'candidate', leaderId: '', peers: [] },
+    nodes: { n1: status },
+    pool: { ...pool, members: [member(1, { tags: { rpc_addr: 'h:1', mokv: '1.2.0' } })] },
+  });
+  expect(assess(view).problems[0]?.fix).toMatch(/mokv gossip join.*mokv data recover/);
 });

@@ -244,5 +244,12 @@ function noLeaderFix(facts: HealthContext): string {
     down.length > 0
       ? restartFix(down)
       : `start ${idsOf(missing).join(', ')} with the original data-dir, not an older copy`;
-  return `${start}; if the data is permanently lost, stop a node that still has its data and run: mokv data recover`;
+  // Nodes that all change their addresses at once cannot find each other.
+  const hasMoved = facts.members.some(
+    ({ addr, announced_addr }) => (announced_addr ?? addr) !== addr,
+  );
+  const reconnect = hasMoved
+    ? "if the other nodes have new addresses too, run 'mokv gossip join HOST:PORT...' with their gossip addresses; otherwise, "
+    : '';
+  return `${reconnect}${start}; if the data is permanently lost, stop a node that still has its data and run: mokv data recover`;
 }
