@@ -32,6 +32,7 @@ it.each<[string, Partial<JoinFacts>]>([
     { reports: [poolReport(seenMember(1, { rpc_addr: 'localhost:8400' }))] },
   ],
   ["not this machine's address", { config: { ...config, advertised: advertisedAt('192.0.2.99') } }],
+  ['if you replaced gossip.key, restart', { members: [seenMember(2, { rpc_addr: 'n2:8400' })] }],
   ['192.0.2.2:8401 is also named n2', { reports: [poolReport(leader, seenMember(2))] }],
   [
     'from the same CA',

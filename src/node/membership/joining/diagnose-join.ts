@@ -39,7 +39,7 @@ export async function diagnoseJoin(facts: JoinFacts): Promise<JoinProblem> {
   );
   const peerProblem = problems.find(Boolean);
   if (peerProblem !== undefined) return peerProblem;
-  if (others.some(hasClusterData)) return notContactedProblem(config);
+  if (others.some(hasClusterData)) return notContactedProblem(facts);
   return (
     findSeedProblem(reports) ?? {
       reason: 'no node in the gossip pool belongs to a cluster',
@@ -130,11 +130,8 @@ function noSeedsProblem({ config, reports }: JoinFacts): JoinProblem {
 }
 
 /** This node can reach the cluster, so the fault is in the other direction or in the cluster itself. */
-function notContactedProblem({
-  nodeName,
-  advertised,
-  rpcAddress,
-}: JoinFacts['config']): JoinProblem {
+function notContactedProblem({ config, members }: JoinFacts): JoinProblem {
+  const { nodeName, advertised, rpcAddress } = config;
   const { host, port } = advertised.rpc;
   const address = formatHostPort(advertised.rpc);
   const reason = `found a cluster through gossip, but no leader has contacted this node at ${address}`;
@@ -143,6 +140,13 @@ function notContactedProblem({
     return {
       reason: `${reason}, which is not ${isForeignHost ? "this machine's address" : 'its rpc-port'}`,
       hint: `correct advertise-addr or advertise-rpc-addr, or forward ${address} to this node`,
+    };
+  }
+  // A probe reads the key file each time, whereas gossip loads it only at startup.
+  if (members.every(({ name }) => name === nodeName)) {
+    return {
+      reason: 'found a cluster, but this node has not joined its gossip pool',
+      hint: "if you replaced gossip.key, restart this node; otherwise, see this node's log",
     };
   }
   return {

@@ -56,7 +56,7 @@ export function explainFault(fault: SeedFault, seed: HostPort): JoinProblem {
     case 'otherKey':
       return {
         reason: `the node at ${address} has a different gossip key`,
-        hint: "copy gossip.key from a member and use certificates from the cluster's CA, or join with an invitation from 'mokv invite'",
+        hint: "copy gossip.key from a member, use certificates from the cluster's CA and restart this node, or join with an invitation from 'mokv invite'",
       };
     case 'encrypted':
       return {
