@@ -2,17 +2,23 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { issueCertificate } from '../../../src/pki/authority.ts';
 import { parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
 import { flipBit } from '../../support/data-directory.ts';
+import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
 import { canMount, hasProgram } from '../../support/prerequisites.ts';
 import { type Fault, noLoad } from './fault.ts';
 import { dayMs, type WatchedCluster } from './watched-cluster.ts';
 
 const mebibyte = 1024 * 1024;
+
+const [seedPort] = await freePorts(1);
+const wrongSeed = createServer().unref();
+const secondCluster = 'mokv_alarms{kind="second-cluster",severity="critical"}';
 
 /** Faults that can be reproduced on a single node. */
 export const nodeFaults: readonly Fault[] = [
@@ -150,6 +156,28 @@ export const nodeFaults: readonly Fault[] = [
           await cluster.writeRevocationList(Date.now() + dayMs);
           await installCertificate(cluster, 3, 3);
           await cluster.until('n1', listDue, (seconds) => !isPast(seconds));
+        },
+        minutes: 1,
+        firing: [],
+      },
+    ],
+  },
+  {
+    name: 'one node, whose seed turns out to be an HTTP port',
+    cluster: { size: 1, flags: () => ['--start-join-addrs', `127.0.0.1:${seedPort}`] },
+    stages: [
+      {
+        act: (cluster) => {
+          wrongSeed.listen(seedPort, '127.0.0.1');
+          return cluster.until('n1', secondCluster, 1);
+        },
+        minutes: 6,
+        firing: ['MokvClusterMisconfigured n1'],
+      },
+      {
+        act: (cluster) => {
+          wrongSeed.close();
+          return cluster.until('n1', secondCluster, 0);
         },
         minutes: 1,
         firing: [],

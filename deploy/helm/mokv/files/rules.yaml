@@ -108,6 +108,14 @@ groups:
           summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
           runbook: docs/running/alerts.md#mokvdamagefound
 
+      # The severity label is inherited from the alarm.
+      - alert: MokvClusterMisconfigured
+        expr: mokv_alarms{kind=~"second-cluster|gossip-blocked"} > 0
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
+          runbook: docs/running/alerts.md#mokvclustermisconfigured
+
   - name: mokv-service
     rules:
       - alert: MokvOperationsFailing
