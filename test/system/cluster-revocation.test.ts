@@ -116,7 +116,9 @@ it('rejects a certificate of root on every node, even after a crash without a qu
   const watch = new CommandProcess(words, { HOME: home });
   await watch.printed('watching');
   const { serial } = JSON.parse(await must('cert inspect ~/.mokv/spare.pem -o ndjson'));
-  expect(await must(`cert revoke ${serial}`)).toContain('now rejects 1 certificate of root');
+  expect((await run(`cert revoke ${serial}`)).stderr).toContain(
+    'now rejects 1 certificate of root',
+  );
   expect(await watch.end()).toMatchObject({ code: 5, stderr: revoked.stderr });
   for (const { endpoint } of nodes)
     expect(await run(`get a ${flags} -e ${endpoint}`)).toMatchObject(revoked);

@@ -250,9 +250,7 @@ describe('mokv cert revoke', () => {
     const { serial } = await inspected('alice-client.pem');
     expect(await cert(['revoke', inHome('alice-client.pem')])).toMatchObject({
       exit: 0,
-      stdout: expect.stringContaining(
-        `NOT ENFORCED until the nodes load it:\nrevoked ${serial}\nmade ${inHome('crl.pem')}: list 1 with`,
-      ),
+      stdout: expect.stringContaining(`revoked ${serial}\nmade ${inHome('crl.pem')}: list 1 with`),
       stderr: expect.stringContaining('not revoked in the cluster'),
     });
     const again = await cert(['revoke', '0A:bc', inHome('alice-client.pem'), '--days', '7', '-j']);

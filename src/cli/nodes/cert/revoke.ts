@@ -6,7 +6,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { orFailure, unreachableCodes, wrapError } from '../../errors.ts';
-import { printResult, printWarning } from '../../output/output.ts';
+import { printNote, printResult, printWarning } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { dirFlag, parseDays, resolveCertDir } from './directory.ts';
 import { type CrlRecord, LocalCrl } from './local-crl.ts';
@@ -167,51 +167,55 @@ interface Report extends Outcome {
 async function report(run: Run, result: Report): Promise<void> {
   const { enforced, revocations, tokens, list, refusals, warnings } = result;
   const lines = [
-    ...clusterLines(revocations),
+    ...revocations.flatMap(({ serial }) => (serial === null ? [] : `revoked ${serial}`)),
     ...tokens.map((id) => `revoked token ${id}`),
-    ...(list ? crlLines(list, result) : []),
+    ...(list ? crlLines(run, list, result) : []),
   ];
-  if (lines.length > 0)
+  if (lines.length > 0 || enforced)
     await printResult(run, {
-      text: lines.join('\n'),
+      text: lines.join('\n') || 'OK',
       record: { ...list, enforced, revocations, tokens },
     });
+  for (const effect of describeEffects(revocations))
+    await printNote(run, `the cluster now rejects ${effect}`);
   for (const warning of warnings) await printWarning(run, warning);
   // The exit code is 0, so silence would claim that the certificate no longer works.
   const loud = { ...run, options: { ...run.options, quiet: false } };
   for (const { message, hint } of refusals)
-    await printWarning(loud, `not revoked in the cluster: ${message}`, hint);
+    await printWarning(
+      loud,
+      `NOT ENFORCED until the nodes load the CRL, because it was not revoked in the cluster: ${message}`,
+      hint,
+    );
 }
 
-function clusterLines(revocations: readonly RevocationRecord[]): string[] {
-  const users = new Set(revocations.map(({ user }) => user));
-  return [...users].flatMap((user) => {
-    const own = revocations.filter((one) => one.user === user);
-    const lines = own.flatMap(({ serial }) => (serial === null ? [] : `revoked ${serial}`));
-    if (user === null)
-      return [
-        'the cluster now rejects client certificates with these serial numbers, if any exist:',
-        ...lines,
-      ];
-    const what =
-      lines.length < own.length
+function describeEffects(revocations: readonly RevocationRecord[]): string[] {
+  return Array.from(
+    Map.groupBy(revocations, ({ user }) => user),
+    ([user, own]) => {
+      if (user === null) return 'client certificates with these serial numbers, if any exist';
+      return own.some(({ serial }) => serial === null)
         ? `every certificate issued to ${user} so far`
-        : `${count(lines.length, 'certificate')} of ${user}`;
-    return [`the cluster now rejects ${what}${lines.length > 0 ? ':' : ''}`, ...lines];
-  });
+        : `${count(own.length, 'certificate')} of ${user}`;
+    },
+  );
 }
 
-function crlLines(list: CrlRecord, { enforced, revocations, targets }: Report): string[] {
+function crlLines(
+  { stdout }: Run,
+  list: CrlRecord,
+  { enforced, revocations, targets }: Report,
+): string[] {
   const listedOnly = list.revoked.filter(
     (serial) => !revocations.some((one) => one.serial === serial),
   );
   const servers = targets.filter(({ certificate }) => certificate?.checkHost(anyServerName));
   const due = formatDate(new Date(list.next_update));
   return [
-    ...(listedOnly.length > 0
-      ? ['in the CRL only, and NOT ENFORCED until the nodes load it:']
-      : []),
-    ...listedOnly.map((serial) => `revoked ${serial}`),
+    // Scripts that maintain a CRL parse the piped form.
+    ...listedOnly.map((serial) =>
+      stdout.isTTY ? `added ${serial} to the CRL` : `revoked ${serial}`,
+    ),
     `made ${list.file}: list ${list.number} with ${count(list.serials.length, 'certificate')}, the next one is due on ${due}`,
     enforced
       ? 'this revocation is already in effect; copy the CRL only to nodes that set tls-crl-file'
