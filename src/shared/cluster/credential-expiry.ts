@@ -23,6 +23,8 @@ export interface UserCredential extends Validity {
   /** The serial number or token ID. */
   readonly id: string;
   readonly note: string;
+  /** Set if `validFromMs` is only a lower bound, so that a short-lived credential may look long-lived. */
+  readonly isUndated?: true;
 }
 
 export interface DueCredential extends UserCredential {
@@ -59,7 +61,7 @@ export function isShortLived({ validFromMs, expiryMs }: Validity): boolean {
  */
 function replaces(next: UserCredential, old: UserCredential): boolean {
   if (next.validFromMs < old.validFromMs || next.expiryMs <= old.expiryMs) return false;
-  if (isShortLived(next) && !isShortLived(old)) return false;
+  if (isShortLived(next) && !isShortLived(old) && !old.isUndated) return false;
   return next.note === old.note || (next.kind === old.kind && !(next.note && old.note));
 }
 
@@ -72,6 +74,7 @@ function certificatesOf({ name, createdMs, certificates }: User): UserCredential
     // A record from before cluster version 12 has no issue time, but cannot be older than its user.
     validFromMs: issuedMs || createdMs || 0,
     expiryMs: expiresMs ?? 0,
+    ...(!issuedMs && { isUndated: true }),
   }));
 }
 

@@ -40,6 +40,11 @@ it.each<[string, mokv.v1.ISubject, string]>([
     { createdMs: at(-360), certificates: [{ expiresMs: at(5) }] },
     'warning access-file-expiring',
   ],
+  [
+    'no issue time, and a short-lived successor',
+    { createdMs: at(-360), certificates: [{ expiresMs: at(-1) }, file(0, 1)] },
+    '',
+  ],
   ['no issue time, of a new user', { createdMs: at(0), certificates: [{ expiresMs: at(1) }] }, ''],
 ])('assesses a credential with %s', (_name, user, expected) => {
   expect(findingsFor(user)).toBe(expected);
