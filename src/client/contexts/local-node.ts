@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { managedFileName } from '../../shared/cluster/names.ts';
+import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 
 /** The cert-dir of the systemd service. Only root and the service's user can read it. */
@@ -22,7 +23,9 @@ export function defaultCertDir({ home, certDir }: ConnectionEnvironment): string
 /** Reads one line of managed.yaml. Loading the YAML parser would slow down every command. */
 export function readManagedValue(directory: string | undefined, key: string): string | undefined {
   try {
-    const text = directory ? readFileSync(join(directory, managedFileName), 'utf8') : '';
+    const text = directory
+      ? readSmallFileSync(join(directory, managedFileName)).bytes.toString()
+      : '';
     return new RegExp(`^${key}: "?([^"\\s]+)`, 'm').exec(text)?.[1];
   } catch {
     return undefined; // There is no managed node, or it belongs to another user.

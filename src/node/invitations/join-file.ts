@@ -1,10 +1,10 @@
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { makePrivateDirectory } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { rethrowFileError } from '../../shared/files/file-error.ts';
 import { replaceFiles, syncPath } from '../../shared/files/replace-files.ts';
+import { readSmallText } from '../../shared/files/small-file.ts';
 import { tryParseJson } from '../../shared/formats/json.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { exists } from '../storage/directory.ts';
@@ -45,7 +45,7 @@ export async function readJoinFile(certDir: string): Promise<JoinFile | undefine
   const path = joinFileIn(certDir);
   // An unusable cert-dir is reported by the startup checks.
   if (!(await exists(path).catch(() => false))) return undefined;
-  const text = await readFile(path, 'utf8').catch(rethrowFileError('read', path));
+  const text = await readSmallText(path);
   const { data } = joinFileSchema.safeParse(tryParseJson(text));
   if (data !== undefined) return data;
   throw new MokvError('CONFIG', `${path} is corrupt`, {
