@@ -110,7 +110,7 @@ describe('a write that uses an overdue key', () => {
 /** The two stores delete overdue keys at different revisions. */
 function ignoresRevisions(command: Command): boolean {
   if (command.type === 'finishRestore') return true;
-  if (['expire', 'purge', 'setRetention'].includes(command.type)) return false;
+  if (['expire', 'purge', 'setRetention', 'setSubject'].includes(command.type)) return false;
   return !/revision/i.test(JSON.stringify(command, (_, part) => printable(part)));
 }
 

@@ -163,7 +163,10 @@ export class StoreModel {
         throw new Error('the model of retention is in test/support/kv/past-model.ts');
       case 'setSubject':
         // The model implements cluster version 1, which has no users or roles.
-        return { type: 'rejected', reason: 'users and roles' };
+        return {
+          type: 'rejected',
+          reason: command.trust ? 'credential management' : 'users and roles',
+        };
       case 'setLimits':
         return { type: 'done', revision: this.revision };
       case 'expire':

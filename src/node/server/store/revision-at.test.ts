@@ -136,7 +136,7 @@ describe.each([
     for (const [at, timeMs] of times.entries()) expect(await leader.read(timeMs)).toBe(`${at}`);
   });
 
-  it('every time is permission or rejected after random errors', async () => {
+  it('every time is correct or rejected after random errors', async () => {
     const random = seededRandom(1);
     const error = () => (Math.floor(random() * 7) - 3) * (random() < 0.5 ? hourMs : 300_000);
     let resolved = 0;
