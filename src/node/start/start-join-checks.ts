@@ -5,10 +5,13 @@ import type { HostPort } from '../../shared/net/host-port.ts';
 import { seedsOf } from '../config/node-config.ts';
 import { probeSeeds, type SeedReport } from '../gossip/probe-seed.ts';
 import { isBootstrapPending } from '../membership/bootstrap.ts';
-import { BlockedGossip } from '../membership/joining/blocked-gossip.ts';
-import { diagnoseJoin, diagnosePeer } from '../membership/joining/diagnose-join.ts';
-import { SecondClusterError, SecondClusterGuard } from '../membership/joining/second-cluster.ts';
-import type { JoinProblem } from '../membership/joining/seed-problems.ts';
+import { BlockedGossip } from '../membership/join-checks/blocked-gossip.ts';
+import { diagnoseJoin, diagnosePeer } from '../membership/join-checks/diagnose-join.ts';
+import {
+  SecondClusterError,
+  SecondClusterGuard,
+} from '../membership/join-checks/second-cluster.ts';
+import type { JoinProblem } from '../membership/join-checks/seed-problems.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import type { Peer } from '../transport/dial-peer.ts';

@@ -26,7 +26,7 @@ export function findSeedProblem(reports: readonly SeedReport[]): JoinProblem | u
   return worst && explainFault(worst.fault, worst.seed);
 }
 
-export function explainFault(fault: SeedFault, seed: HostPort): JoinProblem {
+function explainFault(fault: SeedFault, seed: HostPort): JoinProblem {
   const { host, port } = seed;
   const address = formatHostPort(seed);
   const portHint = `set start-join-addrs to the member's gossip address (its bind-addr), by default ${formatHostPort({ host, port: defaultGossipPort })}`;
