@@ -38,7 +38,8 @@ async function start({
       nodeName: 'n2',
       dataDir,
       advertised: advertisedAt('192.0.2.2'),
-      startJoinAddresses: [{ host: 'n1', port }],
+      startJoinAddresses: port ? [{ host: 'n1', port }] : [],
+      bootstrap: false,
       founders: [],
     },
     isRecovered,
@@ -114,4 +115,24 @@ it('never stops a recovered node or one with peers', async () => {
   reports = [pair];
   expect(await alarmsOf(await start({ isRecovered: true }))).toBe(1);
   expect(await alarmsOf(await start({ port: 1, servers: ['n2', 'n4'] }))).toBe(0);
+});
+
+it('stops a node that ran alone as soon as its seed answers, even after restarts', async () => {
+  await start({ port: 0 });
+  await start();
+  const guard = await start();
+  expect(await alarmsOf(guard)).toBe(1);
+  reports = [faultReport('otherKey')];
+  await expect(guard.checkRunning()).rejects.toMatchObject(refusal);
+  await expect(start()).rejects.toMatchObject(refusal);
+});
+
+it('accepts the seeds of a node that ran alone once another has joined it', async () => {
+  await start({ port: 0 });
+  const servers = ['n2'];
+  const guard = await start({ servers });
+  servers.push('n4');
+  expect(await alarmsOf(guard)).toBe(0);
+  reports = [single];
+  expect(await alarmsOf(await start())).toBe(1);
 });

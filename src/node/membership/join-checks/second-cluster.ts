@@ -18,7 +18,7 @@ import { findSeedProblem, isAbsence, type JoinProblem } from './seed-problems.ts
 export interface SecondClusterOptions {
   readonly config: Pick<
     NodeConfig,
-    'nodeName' | 'dataDir' | 'advertised' | 'startJoinAddresses' | 'founders'
+    'nodeName' | 'dataDir' | 'advertised' | 'startJoinAddresses' | 'founders' | 'bootstrap'
   >;
   /** Whether the cluster comes from a recovery or restore, so that its former members may still be running. */
   readonly isRecovered: boolean;
@@ -37,68 +37,89 @@ interface Conflict extends JoinProblem {
 /**
  * Keeps a single-node cluster that was told to join others from passing as a part of theirs.
  *
- * Such a node looks just like a legitimate first node with a stray node among its seeds. It therefore stops only during
- * its first run with new join settings. Once it has restarted with the same settings, a conflict only raises an alarm.
+ * Such a node can look just like a legitimate first node with a stray node among its seeds, which must keep serving. The
+ * join settings that it last accepted tell them apart: with unchanged settings, a conflict only raises an alarm.
  */
 export class SecondClusterGuard {
   readonly #options: SecondClusterOptions;
-  /** Holds the join settings with which the node last started. */
+  readonly #settings: string;
+  /** Holds the accepted join settings. Older releases did not write it. */
   readonly #path: string;
   #mayStop = false;
+  /** Whether the node ran without join settings before. Its new ones are accepted only once it has a peer. */
+  #isJoiner = false;
 
   constructor(options: SecondClusterOptions) {
+    const { dataDir, startJoinAddresses, founders } = options.config;
     this.#options = options;
-    this.#path = join(options.config.dataDir, 'join-settings');
+    this.#settings = [...startJoinAddresses.map(formatHostPort), ...founders].sort().join('\n');
+    this.#path = join(dataDir, 'join-settings');
   }
 
   /** Must run before the node opens its ports. Rejects with CONFIG if the node must not serve. */
   async checkStart(): Promise<void> {
     const { config, isRecovered } = this.#options;
-    const settings = [...config.startJoinAddresses.map(formatHostPort), ...config.founders]
-      .sort()
-      .join('\n');
-    if (settings === (await readSmallText(this.#path).catch(() => ''))) return;
-    this.#mayStop = settings !== '' && this.#isAlone() && !isRecovered;
-    if (this.#mayStop) await this.#checkNewSettings();
-    // Without the file, the next start only repeats the check.
-    await writeDataFile(this.#path, settings).catch(ignoreMokvError);
+    const accepted = await readSmallText(this.#path).catch(() => undefined);
+    if (this.#settings === accepted) return;
+    this.#mayStop = this.#settings !== '' && this.#isAlone() && !isRecovered;
+    const reports = this.#mayStop ? await this.#checkNewSettings() : [];
+    const isFirstNode = config.bootstrap || this.#isListedFirst(reports);
+    this.#isJoiner = this.#mayStop && accepted === '' && !isFirstNode;
+    if (!this.#isJoiner) await this.#acceptSettings();
   }
 
   /** Covers seeds that come up later. Rejects with CONFIG if the node must stop. */
   async checkRunning(): Promise<void> {
     const { config, alarms, probeSeeds } = this.#options;
     const reports = this.#isAlone() ? await probeSeeds(config.startJoinAddresses) : [];
-    const conflict = this.#isAlone() ? this.#findConflict(reports) : undefined;
-    if (!this.#isAlone()) this.#mayStop = false;
+    if (!this.#isAlone()) {
+      this.#mayStop = false;
+      if (this.#isJoiner) await this.#acceptSettings();
+      return alarms.set('second-cluster', []);
+    }
+    const conflict = this.#findConflict(reports);
+    if (conflict && this.#isJoiner) throw new SecondClusterError(conflict);
     if (conflict?.isOutranked && this.#mayStop) {
       await rm(this.#path, { force: true });
       throw new SecondClusterError(conflict);
     }
+    const problem = conflict ?? (this.#isJoiner ? this.#explainSeeds(reports) : undefined);
     alarms.set(
       'second-cluster',
-      conflict ? [{ message: conflict.reason, remedy: conflict.hint }] : [],
+      problem ? [{ message: problem.reason, remedy: problem.hint }] : [],
     );
   }
 
-  async #checkNewSettings(): Promise<void> {
+  async #acceptSettings(): Promise<void> {
+    this.#isJoiner = false;
+    // Without the file, the next start only repeats the check.
+    await writeDataFile(this.#path, this.#settings).catch(ignoreMokvError);
+  }
+
+  async #checkNewSettings(): Promise<readonly SeedReport[]> {
     const { config, log, probeSeeds } = this.#options;
     const reports = await probeSeeds(config.startJoinAddresses);
     const conflict = this.#findConflict(reports);
     if (conflict && (conflict.isOutranked || !this.#winsTie(reports)))
       throw new SecondClusterError(conflict);
     const problem = conflict ?? findSeedProblem(reports);
-    if (problem === undefined) return;
+    if (problem === undefined) return reports;
     log.warn(
       { reason: problem.reason, hint: this.#hint() },
       'this node already has its own cluster, and will not join another through start-join-addrs',
     );
+    return reports;
   }
 
   /** When two single nodes are given the same list, the one that is listed first is presumably the real cluster. */
   #winsTie(reports: readonly SeedReport[]): boolean {
+    const conflicts = reports.filter((report) => this.#findConflict([report]));
+    return this.#isListedFirst(reports) && conflicts.length === 1;
+  }
+
+  #isListedFirst(reports: readonly SeedReport[]): boolean {
     const { founders, nodeName } = this.#options.config;
-    const isFirst = founders.length > 0 ? founders[0] === nodeName : reports[0]?.type === 'self';
-    return isFirst && reports.filter((report) => this.#findConflict([report])).length === 1;
+    return founders.length > 0 ? founders[0] === nodeName : reports[0]?.type === 'self';
   }
 
   #isAlone(): boolean {
@@ -108,7 +129,6 @@ export class SecondClusterGuard {
 
   #findConflict(reports: readonly SeedReport[]): Conflict | undefined {
     const { config, members } = this.#options;
-    const own = `${config.nodeName} has the data of its own single-node cluster`;
     const foreign = [
       ...reports.flatMap((report) => (report.type === 'pool' ? report.alive : [])),
       ...members().filter(({ name }) => config.founders.includes(name)),
@@ -120,17 +140,25 @@ export class SecondClusterGuard {
         ({ name, tags }) => name !== first.name && tags.get(gossipTags.cluster) === id,
       );
       return {
-        reason: `${own}, so it cannot join the cluster of ${first.name} at ${formatEndpoint(first)}`,
+        reason: `${this.#situation}, so it cannot join the cluster of ${first.name} at ${formatEndpoint(first)}`,
         hint: this.#hint(),
         isOutranked: id !== undefined && hasPeer,
       };
     }
-    const problem = findSeedProblem(
+    return this.#explainSeeds(
       reports.filter((one) => one.type === 'fault' && !isAbsence(one.fault)),
     );
+  }
+
+  get #situation(): string {
+    return `${this.#options.config.nodeName} has the data of its own single-node cluster`;
+  }
+
+  #explainSeeds(reports: readonly SeedReport[]): Conflict | undefined {
+    const problem = findSeedProblem(reports);
     return (
       problem && {
-        reason: `${own}, and ${problem.reason}`,
+        reason: `${this.#situation}, and ${problem.reason}`,
         hint: this.#hint(problem.hint),
         isOutranked: false,
       }
@@ -156,7 +184,7 @@ export class SecondClusterGuard {
     return [
       `to join as an empty node, restart with --set-aside ${id}, which moves the current data to ${asidePath(config.dataDir, id)}`,
       ...(furtherFix ? [`also ${furtherFix}`] : []),
-      'to keep this cluster instead, stop the other node or remove it from start-join-addrs and founders',
+      'to keep this cluster instead, remove the other node from start-join-addrs and founders',
     ].join('; ');
   }
 }
