@@ -77,21 +77,19 @@ export function planRevocations(
       removeRevocations: [...expired, ...dropped].map(revocationKey),
       removeInvitations: invitations.map(({ serial }) => serial),
     },
-    notes: [
-      ...(dropped.length > 0 ? [note] : []),
-      ...invitations.map(
-        ({ creator }) =>
-          `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`,
-      ),
-    ],
+    notes: [...(dropped.length > 0 ? [note] : []), ...invitations.map(describeRevokedInvitation)],
     isOverLimit: dropped.length < excess,
   };
 }
 
-/** The unused invitations that the certificates' holders may have created, each of which would yield the CA key. */
-function openInvitations(
+export function describeRevokedInvitation({ creator }: Invitation): string {
+  return `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`;
+}
+
+/** The unused invitations that the credentials' holders may have created, each of which would yield the CA key. */
+export function openInvitations(
   { trust }: Subjects,
-  revocations: readonly RevokedCertificate[],
+  revocations: readonly { readonly user: string }[],
   timeMs: number,
 ): Invitation[] {
   const users = new Set(revocations.map(({ user }) => user));

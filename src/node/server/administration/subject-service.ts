@@ -21,7 +21,9 @@ import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
 import {
   auditedRevocations,
+  describeRevokedInvitation,
   laggingMemberWarnings,
+  openInvitations,
   planRevocations,
   revokeNamesake,
   revokesCaller,
@@ -254,19 +256,24 @@ class SubjectService {
       throw new MokvError('INVALID_ARGUMENT', 'a token ID must be 12 hexadecimal digits', {
         hint,
       });
-    const { subject, revoked, warnings } = await this.#writer.write(call, ({ subjects }) => {
+    const { subject, revoked, notes, warnings } = await this.#writer.write(call, (state) => {
+      const { subjects, timeMs } = state;
       for (const owner of subjects.byName.values()) {
         const token = owner.tokens.find((one) => one.id === id);
         if (token === undefined) continue;
+        const invitations = openInvitations(subjects, [{ user: owner.name }], timeMs);
+        const removeInvitations = invitations.map(({ serial }) => serial);
         return {
           subject: { ...owner, tokens: owner.tokens.filter((one) => one !== token) },
+          trust: invitations.length > 0 ? { removeInvitations } : undefined,
           revoked: token,
+          notes: invitations.map(describeRevokedInvitation),
         };
       }
       throw new MokvError('NOT_FOUND', `token ${id} not found`, { hint });
     });
     call.auditDetail = { user: subject.name };
-    return { token: toTokenMessage(subject.name, revoked), warnings };
+    return { token: toTokenMessage(subject.name, revoked), warnings: [...notes, ...warnings] };
   }
 
   #toMessage({ passwordHash, tokens, ...subject }: Subject): mokv.v1.ISubject {

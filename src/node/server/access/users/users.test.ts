@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { setUser } from '../../../../../test/support/kv/subjects.ts';
 import { until } from '../../../../../test/support/poll.ts';
 import { HttpClient, httpVersions } from '../../../../../test/support/server/http-client.ts';
 import { call, readAll, TestServer } from '../../../../../test/support/server/test-server.ts';
@@ -9,6 +10,7 @@ import { TestAuthority } from '../../../../../test/support/server/tls-identities
 import { api, type mokv } from '../../../../api/gen/messages.js';
 import { accessService, keysService, kvService } from '../../../../api/services.ts';
 import { modelText, policyText } from '../../../../pki/default-acl.ts';
+import { readTrustChange } from '../../../kv/trust.ts';
 import { authMethods } from '../../etcd/auth-service.ts';
 import { watchMethod } from '../../etcd/watch-service.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
@@ -355,4 +357,21 @@ it('closes only connections without a certificate while tokens are disabled', as
     const sslPeerCertificate = new X509Certificate(cert).toLegacyObject();
     expect(new ConnectionUsers(users, { sslPeerCertificate }).reasonToClose()).toBeUndefined();
   }
+});
+
+it("revokes a user's unused invitations along with their token", async () => {
+  const { id } = await token();
+  const { node } = server;
+  const invitations = ['bob', 'root'].map((creator) => ({
+    serial: creator,
+    creator,
+    expiresMs: 2 ** 43,
+  }));
+  await node.propose({
+    ...setUser(node.subjects.version, 'ann'),
+    trust: readTrustChange({ invitations }),
+  });
+  const { response } = await call(root, accessService.revokeToken, { id });
+  expect(response?.warnings).toEqual([expect.stringContaining('invitation created by bob')]);
+  expect([...node.subjects.trust.invitations.keys()]).toEqual(['root']);
 });
