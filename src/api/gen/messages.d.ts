@@ -15221,6 +15221,9 @@ export namespace mokv {
 
             /** ForwardedCall certificateValidFrom */
             certificateValidFrom?: (string|null);
+
+            /** ForwardedCall certificateValidTo */
+            certificateValidTo?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -15267,6 +15270,9 @@ export namespace mokv {
 
             /** ForwardedCall certificateValidFrom. */
             public certificateValidFrom: string;
+
+            /** ForwardedCall certificateValidTo. */
+            public certificateValidTo: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

@@ -12093,9 +12093,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.clusterVersionMax != null && Object.hasOwnProperty.call(message, "clusterVersionMax"))
                     writer.uint32(/* id 53, wireType 0 =*/424).uint32(message.clusterVersionMax);
                 if (message.managed != null && Object.hasOwnProperty.call(message, "managed"))
-                    writer.uint32(/* id 60, wireType 0 =*/480).bool(message.managed);
+                    writer.uint32(/* id 54, wireType 0 =*/432).bool(message.managed);
                 if (message.uncoveredHost != null && Object.hasOwnProperty.call(message, "uncoveredHost"))
-                    writer.uint32(/* id 61, wireType 2 =*/490).string(message.uncoveredHost);
+                    writer.uint32(/* id 55, wireType 2 =*/442).string(message.uncoveredHost);
                 return writer;
             };
 
@@ -12335,11 +12335,11 @@ export const mokv = $root.mokv = (() => {
                             message.clusterVersionMax = reader.uint32();
                             break;
                         }
-                    case 60: {
+                    case 54: {
                             message.managed = reader.bool();
                             break;
                         }
-                    case 61: {
+                    case 55: {
                             message.uncoveredHost = reader.string();
                             break;
                         }
@@ -18360,7 +18360,7 @@ export const mokv = $root.mokv = (() => {
                 if (message.validFromMs != null && Object.hasOwnProperty.call(message, "validFromMs"))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.validFromMs);
                 if (message.managed != null && Object.hasOwnProperty.call(message, "managed"))
-                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.managed);
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.managed);
                 return writer;
             };
 
@@ -18414,7 +18414,7 @@ export const mokv = $root.mokv = (() => {
                             message.validFromMs = reader.uint64();
                             break;
                         }
-                    case 10: {
+                    case 5: {
                             message.managed = reader.bool();
                             break;
                         }
@@ -25090,7 +25090,7 @@ export const mokv = $root.mokv = (() => {
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
                 if (message.certificatesRevoked != null && Object.hasOwnProperty.call(message, "certificatesRevoked"))
-                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.certificatesRevoked);
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.certificatesRevoked);
                 return writer;
             };
 
@@ -25138,7 +25138,7 @@ export const mokv = $root.mokv = (() => {
                             message.warnings.push(reader.string());
                             break;
                         }
-                    case 9: {
+                    case 3: {
                             message.certificatesRevoked = reader.bool();
                             break;
                         }
@@ -39044,7 +39044,7 @@ export const mokv = $root.mokv = (() => {
                     for (let i = 0; i < message.removePendingVoters.length; ++i)
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.removePendingVoters[i]);
                 if (message.rotation != null && Object.hasOwnProperty.call(message, "rotation"))
-                    $root.mokv.v1.StoredTrust.Rotation.encode(message.rotation, writer.uint32(/* id 15, wireType 2 =*/122).fork(), q + 1).ldelim();
+                    $root.mokv.v1.StoredTrust.Rotation.encode(message.rotation, writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -39128,7 +39128,7 @@ export const mokv = $root.mokv = (() => {
                             message.removePendingVoters.push(reader.string());
                             break;
                         }
-                    case 15: {
+                    case 9: {
                             message.rotation = $root.mokv.v1.StoredTrust.Rotation.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
@@ -40435,6 +40435,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [tokenId] ForwardedCall tokenId
              * @property {string|null} [tokenHash] ForwardedCall tokenHash
              * @property {string|null} [certificateValidFrom] ForwardedCall certificateValidFrom
+             * @property {string|null} [certificateValidTo] ForwardedCall certificateValidTo
              */
 
             /**
@@ -40549,6 +40550,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.certificateValidFrom = "";
 
             /**
+             * ForwardedCall certificateValidTo.
+             * @member {string} certificateValidTo
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.certificateValidTo = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -40600,6 +40609,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.tokenHash);
                 if (message.certificateValidFrom != null && Object.hasOwnProperty.call(message, "certificateValidFrom"))
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.certificateValidFrom);
+                if (message.certificateValidTo != null && Object.hasOwnProperty.call(message, "certificateValidTo"))
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.certificateValidTo);
                 return writer;
             };
 
@@ -40683,6 +40694,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 12: {
                             message.certificateValidFrom = reader.string();
+                            break;
+                        }
+                    case 13: {
+                            message.certificateValidTo = reader.string();
                             break;
                         }
                     default:

@@ -25,6 +25,7 @@ export function encodeCall(
     certificateSerial: serialNumber,
     certificateSha256: fingerprint256,
     certificateValidFrom: caller.auth.sslPeerCertificate?.valid_from ?? null,
+    certificateValidTo: caller.auth.sslPeerCertificate?.valid_to ?? null,
     tokenId: caller.auth.token?.id ?? null,
     tokenHash: caller.auth.token?.hash ?? null,
     clusterId: clusterId ?? '',
@@ -37,7 +38,10 @@ export function encodeCall(
 export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
-  const validity = call.certificateValidFrom && { valid_from: call.certificateValidFrom };
+  const validity = call.certificateValidFrom && {
+    valid_from: call.certificateValidFrom,
+    valid_to: call.certificateValidTo,
+  };
   const auth = {
     ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256, ...validity } }),
     ...(call.tokenId && { token: { id: call.tokenId, hash: call.tokenHash } }),

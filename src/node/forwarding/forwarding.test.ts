@@ -19,7 +19,14 @@ const request = { key: 'k', value: Buffer.from('v') };
 const caller: AuditedCaller = {
   user: 'alice',
   peer: '10.0.0.9:4000',
-  auth: { sslPeerCertificate: { serialNumber: '0A', fingerprint256: 'AA:BB' } },
+  auth: {
+    sslPeerCertificate: {
+      serialNumber: '0A',
+      fingerprint256: 'AA:BB',
+      valid_from: 'Jan 1',
+      valid_to: 'Feb 1',
+    },
+  },
 };
 
 describe('a call for the leader', () => {

@@ -67,7 +67,7 @@ function readClusterFacts({ config, node, replica, gossip, readiness }: NodePart
       readiness.state().type === 'ready' &&
       ids.every((id) => known.some(({ name }) => name === id)),
     hasCluster: term > 0 && readiness.hasCaughtUp,
-    isRevoked: ({ serialNumber, validFrom }) =>
-      findRevocation(node.subjects, 'root', { serialNumber, valid_from: validFrom }) !== undefined,
+    isRevoked: (certificate) =>
+      findRevocation(node.subjects, 'root', certificate.toLegacyObject()) !== undefined,
   };
 }
