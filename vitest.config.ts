@@ -89,7 +89,7 @@ export default defineConfig({
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',
-        'test/system/{certificates,repl-terminal,restore,revocation,top}.test.ts',
+        'test/system/{certificates,expiry,invitations,repl-terminal,restore,revocation,top}.test.ts',
       ]),
     ],
   },
