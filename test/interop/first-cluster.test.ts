@@ -124,7 +124,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
   });
 
   it('keeps the CA key out of logs, snapshots and backups', async () => {
-    await on('n4').run('mokv node compact --all && mokv snapshot save backup.snap');
+    await on('n4').run('mokv raft compact --all && mokv snapshot save backup.snap');
     await Promise.all(survivors().map((machine) => machine.stop('SIGTERM')));
     const pem = await readFile(join(on('n1').home, '.mokv/ca-key.pem'), 'utf8');
     const secret = Buffer.from(`${createPrivateKey(pem).export({ format: 'jwk' }).d}`, 'base64url');
