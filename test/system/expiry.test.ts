@@ -100,7 +100,8 @@ it('warns about an access file until the advised commands replace it', async () 
 });
 
 it('reports an expired access file until it is revoked', async () => {
-  await must('user add guest --ttl 1s --out -');
+  // Expiry is rounded down to the second, and a certificate that has already expired is not recorded.
+  await must('user add guest --ttl 4s --out -');
   const advice = await until(
     'the expiry',
     async () => /guest has expired.*mokv (cert revoke \w+)/s.exec(await must('doctor'))?.[1],
