@@ -3,9 +3,10 @@ import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { connect } from '../../../src/client/index.ts';
 import { ControlledProcess } from '../../interop/controlled-process.ts';
-import { etcdProgram } from '../../interop/etcd/programs.ts';
+import type { Program } from '../../support/processes/program-process.ts';
 import { HttpClient } from '../../support/server/http-client.ts';
 import type { TlsFiles } from '../load/plan.ts';
+import { clientv3Program, urlOf } from '../systems/clientv3-program.ts';
 import type { System } from '../systems/system.ts';
 
 /** Resolves when one write is acknowledged. */
@@ -24,7 +25,7 @@ export async function connectWriters(
   tls: TlsFiles,
   cleanup: AsyncDisposableStack,
 ): Promise<Map<string, Write>> {
-  const clientv3 = new Clientv3(await etcdProgram('clientv3'), ports, tls);
+  const clientv3 = new Clientv3(await clientv3Program(ports, tls));
   cleanup.defer(() => clientv3.kill());
   const put = (title: string, at: readonly number[], timeoutMs: number): [string, Write] => [
     title,
@@ -47,14 +48,8 @@ export async function connectWriters(
 }
 
 class Clientv3 extends ControlledProcess<TimedWrite & { readonly id: number }> {
-  constructor(command: string, ports: readonly number[], { ca, cert, key }: TlsFiles) {
-    const args = [
-      `--endpoints=${ports.map(urlOf)}`,
-      `--cacert=${ca}`,
-      `--cert=${cert}`,
-      `--key=${key}`,
-    ];
-    super('clientv3', { command, args });
+  constructor(program: Program) {
+    super('clientv3', program);
     this.spawn(['timed-writes']);
   }
 
@@ -70,8 +65,4 @@ async function putOnce(http: HttpClient): Promise<void> {
   const { status, body } = await response;
   const answer = await text(body);
   if (status >= 300) throw new Error(`the PUT failed with ${status}: ${answer}`);
-}
-
-function urlOf(port: number): string {
-  return `https://127.0.0.1:${port}`;
 }

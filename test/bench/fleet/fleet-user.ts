@@ -3,13 +3,16 @@ import { promisify } from 'node:util';
 import { connect } from '../../../src/client/index.ts';
 import { etcdProgram } from '../../interop/etcd/programs.ts';
 import type { TlsFiles } from '../load/plan.ts';
+import type { Clientv3Credentials } from '../systems/clientv3-program.ts';
 import type { System } from '../systems/system.ts';
-import type { FleetCredentials } from './fleet.ts';
 
 const [name, password, prefix] = ['fleet', 'a long fleet password', 'fleet/'];
 
 /** Creates the user that all clients log in as. `root` is an admin certificate. */
-export async function createFleetUser(system: System, root: TlsFiles): Promise<FleetCredentials> {
+export async function createFleetUser(
+  system: System,
+  root: TlsFiles,
+): Promise<Clientv3Credentials> {
   const endpoint = `127.0.0.1:${(await system.leader()).port}`;
   const user = `${name}:${password}`;
   if (system.name === 'mokv') {

@@ -1,5 +1,5 @@
 import { ControlledProcess } from '../../interop/controlled-process.ts';
-import type { TlsFiles } from '../load/plan.ts';
+import type { Program } from '../../support/processes/program-process.ts';
 
 /** Limited by file descriptors: a process may need one per client and node. */
 const clientsPerProcessMax = 5000;
@@ -19,28 +19,14 @@ interface Counts {
   readonly opened: number;
 }
 
-/** `user` is NAME:PASSWORD. */
-export type FleetCredentials = Pick<TlsFiles, 'ca'> &
-  Partial<TlsFiles> & { readonly user?: string };
-
 /** A fleet of clientv3 clients, each with a TLS connection, a watch and a lease. */
 export class Fleet implements AsyncDisposable {
   readonly #parts: FleetProcess[] = [];
   #counts: readonly Counts[] = [];
 
-  constructor(
-    command: string,
-    clients: number,
-    ports: readonly number[],
-    credentials: FleetCredentials,
-  ) {
-    const { ca, cert = '', key = '', user = '' } = credentials;
-    const args = [
-      `--endpoints=${ports.map((port) => `https://127.0.0.1:${port}`)}`,
-      ...[`--cacert=${ca}`, `--cert=${cert}`, `--key=${key}`, `--user=${user}`, '--timeout=30m'],
-    ];
+  constructor(program: Program, clients: number) {
     for (let left = clients; left > 0; left -= clientsPerProcessMax) {
-      this.#parts.push(new FleetProcess(command, args, Math.min(left, clientsPerProcessMax)));
+      this.#parts.push(new FleetProcess(program, Math.min(left, clientsPerProcessMax)));
     }
   }
 
@@ -74,8 +60,8 @@ class FleetProcess extends ControlledProcess<
 > {
   readonly #clients: number;
 
-  constructor(command: string, args: readonly string[], clients: number) {
-    super('the fleet', { command, args });
+  constructor(program: Program, clients: number) {
+    super('the fleet', program);
     this.#clients = clients;
     this.spawn(['fleet']);
   }

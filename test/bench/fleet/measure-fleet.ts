@@ -5,10 +5,10 @@ import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { within } from '../../../src/shared/async/within.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
-import { etcdProgram } from '../../interop/etcd/programs.ts';
 import { until } from '../../support/poll.ts';
 import type { Target } from '../load/plan.ts';
 import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
+import { clientv3Program } from '../systems/clientv3-program.ts';
 import { type EtcdCall, withEtcdApi } from '../systems/etcd-api.ts';
 import type { NodeProgram } from '../systems/node-program.ts';
 import { onLoopback, pidsOf, type System, untilFound } from '../systems/system.ts';
@@ -92,8 +92,7 @@ export async function measureFleet(
     idleBytes: residentBytesOf([program.pid]),
   }));
   const credentials = shape.passwords ? await createFleetUser(system, tls) : tls;
-  const command = await etcdProgram('clientv3');
-  await using fleet = new Fleet(command, shape.clients, system.ports, credentials);
+  await using fleet = new Fleet(await clientv3Program(system.ports, credentials), shape.clients);
   const run: Run = { ...shape, system, nodes, fleet, elections: [], report };
   if (shape.passwords) await logIn(run);
   await join(run);
