@@ -9383,6 +9383,9 @@ export namespace mokv {
 
             /** SubjectResponse certificatesRevoked */
             certificatesRevoked?: (boolean|null);
+
+            /** SubjectResponse revocationSkipped */
+            revocationSkipped?: (boolean|null);
         }
 
         /** Represents a SubjectResponse. */
@@ -9402,6 +9405,9 @@ export namespace mokv {
 
             /** SubjectResponse certificatesRevoked. */
             public certificatesRevoked: boolean;
+
+            /** SubjectResponse revocationSkipped. */
+            public revocationSkipped: boolean;
 
             /**
              * Creates a new SubjectResponse instance using the specified properties.

@@ -25014,6 +25014,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.ISubject|null} [subject] SubjectResponse subject
              * @property {Array.<string>|null} [warnings] SubjectResponse warnings
              * @property {boolean|null} [certificatesRevoked] SubjectResponse certificatesRevoked
+             * @property {boolean|null} [revocationSkipped] SubjectResponse revocationSkipped
              */
 
             /**
@@ -25057,6 +25058,14 @@ export const mokv = $root.mokv = (() => {
             SubjectResponse.prototype.certificatesRevoked = false;
 
             /**
+             * SubjectResponse revocationSkipped.
+             * @member {boolean} revocationSkipped
+             * @memberof mokv.v1.SubjectResponse
+             * @instance
+             */
+            SubjectResponse.prototype.revocationSkipped = false;
+
+            /**
              * Creates a new SubjectResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SubjectResponse
@@ -25091,6 +25100,8 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
                 if (message.certificatesRevoked != null && Object.hasOwnProperty.call(message, "certificatesRevoked"))
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.certificatesRevoked);
+                if (message.revocationSkipped != null && Object.hasOwnProperty.call(message, "revocationSkipped"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.revocationSkipped);
                 return writer;
             };
 
@@ -25140,6 +25151,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.certificatesRevoked = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            message.revocationSkipped = reader.bool();
                             break;
                         }
                     default:

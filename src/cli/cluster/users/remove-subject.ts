@@ -49,8 +49,9 @@ export async function removeSubject(
       isRole ? `Remove the role ${name}?` : formatQuestion(name, await readLeases(run, name)),
     );
   }
-  const { subject, warnings, certificatesRevoked } = await withClient(run, ({ access }, call) =>
-    access.removeSubject({ name, isRole }, call),
+  const { subject, warnings, certificatesRevoked, revocationSkipped } = await withClient(
+    run,
+    ({ access }, call) => access.removeSubject({ name, isRole }, call),
   );
   const record = subjectRecord(subject);
   const lines = [`OK removed ${name}`, ...fileRuleLines(record)];
@@ -65,7 +66,7 @@ export async function removeSubject(
         leases: leases.map(({ id }) => `${id}`),
       },
     });
-    await printRevocationNote(run, name, certificatesRevoked);
+    if (!revocationSkipped) await printRevocationNote(run, name, certificatesRevoked);
     if (leases.length > 0) await printNote(run, describeLeases(name, leases), leaseHint(leases));
   }
   await printWarnings(run, warnings);

@@ -45,6 +45,21 @@ async function addSam(identity?: ClientIdentity): Promise<ClientIdentity> {
   return issued;
 }
 
+it('lets only an administrator in the policy file remove their own user, and keeps their certificate valid', async () => {
+  const sam = server.connect(await addSam());
+  const grant = [{ action: 'admin', object: 'cluster' }];
+  await call(root, accessService.changeSubject, { name: 'sam', grant });
+  const remove = () => call(sam, accessService.removeSubject, { name: 'sam' });
+  expect((await remove()).details).toContain('would revoke the admin permission');
+  await server.replacePolicy('p, sam, cluster, admin\n');
+  expect((await remove()).response).toMatchObject({
+    certificatesRevoked: false,
+    revocationSkipped: true,
+    warnings: [expect.stringContaining('mokv cert revoke --user sam --force')],
+  });
+  expect((await call(sam, accessService.listSubjects, {})).response?.subjects).toEqual([]);
+});
+
 describe('a namesake', () => {
   it('does not revive recorded or offline certificates, and can use new ones immediately', async () => {
     const offline = await server.authority.client('sam');

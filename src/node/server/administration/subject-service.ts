@@ -190,20 +190,22 @@ class SubjectService {
     request: mokv.v1.RemoveSubjectRequest,
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
-    const { subject, trust, notes, warnings } = await this.#writer.write(call, (state) => {
+    const { subject, trust, notes, warnings, isSelf } = await this.#writer.write(call, (state) => {
       const removed = requireSubject(state, request);
       if (removed.isRole) checkUnused(state, removed.name);
-      const removal = { subject: removed, isRemoved: true, trust: undefined, notes: [] };
+      const removal = {
+        subject: removed,
+        isRemoved: true,
+        trust: undefined,
+        notes: [],
+        isSelf: false,
+      };
       if (removed.isRole || !this.#writer.supportsTrust) return removal;
       const revocations = userRevocations(state, removed.name);
       if (revokesCaller(state.subjects, revocations, call.identity)) {
-        throw new MokvError(
-          'CONDITION_FAILED',
-          `this change would revoke the certificate of the current user "${call.user}"`,
-          {
-            hint: 'ask another administrator to make this change',
-          },
-        );
+        // The writer accepts this only from an administrator in the policy file, who may be the last one.
+        const note = `the certificates of "${call.user}" were not revoked, because you are using one of them; to revoke them, run 'mokv cert revoke --user ${call.user} --force'`;
+        return { ...removal, notes: [note], isSelf: true };
       }
       return { ...removal, ...planRevocations(state, revocations) };
     });
@@ -217,6 +219,7 @@ class SubjectService {
         ...laggingMemberWarnings(this.#node, this.#users.policy, revoked),
       ],
       certificatesRevoked: revoked.length > 0,
+      revocationSkipped: isSelf,
     };
   }
 
