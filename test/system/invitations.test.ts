@@ -81,7 +81,25 @@ it('joins although the process is killed after each step', async () => {
   for (; result.code === null; kills += 1) result = await init();
   expect(result).toMatchObject({ code: 0 });
   expect(kills).toBeGreaterThan(10);
-  second = await start(node);
+  second = node;
+});
+
+it('starts with the policy and gossip key that the cluster changed to after init', async () => {
+  const read = (node: NodeProcess, name: string) =>
+    readFile(join(node.home, '.mokv', name), 'utf8');
+  const [file, policy] = [
+    join(first.home, 'new.csv'),
+    `${await read(first, 'policy.csv')}p, late, *, read\n`,
+  ];
+  await writeFile(file, policy);
+  expect(await first.run(['acl', 'policy', 'set', file])).toMatchObject({ code: 0 });
+  const key = Buffer.alloc(32, 1).toString('base64');
+  for (const step of ['install', 'use'])
+    expect(await first.run(['gossip', 'keys', step, key])).toMatchObject({ code: 0 });
+  await start(second);
+  expect(await read(second, 'policy.csv')).toBe(policy);
+  expect(await read(second, 'gossip.key')).toBe(await read(first, 'gossip.key'));
+  await expect.poll(() => read(second, 'managed.yaml')).not.toContain('invited-by');
   expect((await second.run(['get', 'greeting'])).stdout).toContain('hello');
 });
 

@@ -83,6 +83,7 @@ async function serveUntilStopped(
   const logFile = attached === undefined ? undefined : logFileOf(loaded, attached);
   const exit = await runNode(run, loaded, {
     logFile,
+    hasRedeemed: notes.length > 0,
     onStarted: (node, logger) => {
       for (const note of notes) logger.log.info({ note }, 'invitation redeemed');
       sighup.follow(() =>

@@ -17,6 +17,8 @@ export interface ManagedFile {
   readonly members: readonly string[];
   /** The serial of the invitation that this node joined with. */
   readonly invitation?: string | undefined;
+  /** The RPC addresses in the invitation. Cleared once the node belongs to the cluster. */
+  readonly invitedBy?: readonly string[] | undefined;
   /** Set by `mokv init` on an empty first node, and cleared once the node belongs to a cluster. */
   readonly mayBootstrap?: boolean | undefined;
   /** Set once the node has had a cluster's data. */
@@ -31,6 +33,7 @@ export interface ManagedFile {
 const stateKeys = [
   'members',
   'invitation',
+  'invited-by',
   'may-bootstrap',
   'had-data',
   'endpoint',
@@ -77,6 +80,7 @@ export function toManagedFile(entries: readonly ConfigEntry[]): ManagedFile {
     ),
     members: list('members'),
     invitation: list('invitation')[0],
+    invitedBy: list('invited-by'),
     mayBootstrap: list('may-bootstrap')[0] === 'true',
     hadData: list('had-data')[0] === 'true',
     endpoint: list('endpoint')[0],
@@ -89,6 +93,7 @@ export function writeManagedFile(certDir: string, file: ManagedFile): Promise<vo
   const state: Record<StateKey, RawValue | undefined> = {
     members: file.members,
     invitation: file.invitation,
+    'invited-by': file.invitedBy,
     'may-bootstrap': file.mayBootstrap ? 'true' : undefined,
     'had-data': file.hadData ? 'true' : undefined,
     endpoint: file.endpoint,

@@ -24,6 +24,7 @@ const installationSchema = z.object({
     settings: z.record(z.string(), z.union([z.string(), z.array(z.string()).readonly()])),
     members: z.array(z.string()),
     invitation: z.string(),
+    invitedBy: z.array(z.string()),
   }),
 });
 

@@ -154,6 +154,7 @@ async function toInstallation(
       },
       members: response.seeds,
       invitation: token.certificate.serialNumber,
+      invitedBy: token.addresses.map(formatHostPort),
     },
   };
 }

@@ -160,6 +160,7 @@ export class ManagedNode {
       return {
         settings: this.#mergeSettings(managed, file),
         members: [...new Set([...members, ...(isComplete ? [] : file.members)])],
+        invitedBy: hasCluster ? [] : file.invitedBy,
         mayBootstrap: file.mayBootstrap && !hasCluster,
         hadData: file.hadData || hasCluster,
         endpoint: localEndpoint(config),

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
+import { refreshMemberFiles } from '../../../node/joining/refresh-files.ts';
 import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
 import {
   createLogger,
@@ -45,6 +46,8 @@ const stderr = 2;
 interface NodeRunOptions {
   /** Set when the parent process owns the terminal. Otherwise the node logs to stderr. */
   readonly logFile: string | undefined;
+  /** Whether this process has redeemed an invitation, so that the cluster's files are current. */
+  readonly hasRedeemed: boolean;
   readonly onStarted: (node: RunningNode, logger: NodeLogger) => void;
   readonly onFailed: ((error: unknown) => Promise<void>) | undefined;
 }
@@ -88,7 +91,7 @@ export async function runNode(
 async function runUntilStopped(
   context: CommandContext,
   loaded: LoadedConfig,
-  { onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
+  { hasRedeemed, onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
 ): Promise<void> {
   const { signal } = context;
   const { log } = logger;
@@ -105,6 +108,7 @@ async function runUntilStopped(
   try {
     const made = await raceStop(signal, prepareStart({ ...loaded, config }, log));
     logCreatedFiles(log, made);
+    if (!hasRedeemed) await raceStop(signal, refreshMemberFiles(config, log, signal));
     const isFirst = (await readDataOwner(config.dataDir)) === undefined;
     log.info(
       { version, commit, nodejs: process.version, config: effectiveConfig(loaded) },
