@@ -45,6 +45,21 @@ it.each<[string, mokv.v1.ISubject, string]>([
     { createdMs: at(-360), certificates: [{ expiresMs: at(-1) }, file(0, 1)] },
     '',
   ],
+  [
+    'no issue time, issued later with a TTL',
+    { createdMs: at(-30.3), certificates: [{ expiresMs: at(0.5) }] },
+    'notice access-file-expiring',
+  ],
+  [
+    'no issue time, issued with its user for 90 days',
+    { createdMs: at(-85) + 1500, certificates: [{ expiresMs: at(5) }] },
+    'warning access-file-expiring',
+  ],
+  [
+    'no issue time, possibly issued later for a year',
+    { createdMs: at(-400.3), certificates: [{ expiresMs: at(5) }] },
+    'warning access-file-expiring',
+  ],
   ['no issue time, of a new user', { createdMs: at(0), certificates: [{ expiresMs: at(1) }] }, ''],
 ])('assesses a credential with %s', (_name, user, expected) => {
   expect(findingsFor(user)).toBe(expected);
