@@ -115,9 +115,8 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
     const node = await cluster.mokvNode('n2');
     node.spawn();
     await go1.addNonvoter({ id: 'n2', address: node.endpoint });
-    await node.logged(votes);
+    await expect.poll(() => node.log).toMatch(/"error".*"index":4.*a write of mökv is left out/);
     expect(node.log).toMatch(/"error".*"index":3.*a write of mökv is left out/);
-    expect(node.log).toMatch(/"error".*"index":4.*a write of mökv is left out/);
   });
 
   function clusterWith(wire: Wire): MovingCluster {

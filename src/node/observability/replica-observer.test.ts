@@ -41,6 +41,21 @@ describe('Raft events in the journal', () => {
     ]);
   });
 
+  it('reports that a new node votes only once it is a voter', () => {
+    const log = new CapturedLog();
+    const report = createRaftReporter('n2', log, new Journal(() => 1));
+    const countAfter = (event: RaftEvent): number => {
+      report(event);
+      return log.lines.filter(({ message }) => message === 'this node votes from now on').length;
+    };
+    const voter = { ...n2, suffrage: 'voter' } as const;
+    expect(countAfter({ type: 'blanknessEnded', cause: '', isVoter: false })).toBe(0);
+    expect(countAfter(configured(3, n1, n2))).toBe(0);
+    expect(countAfter(configured(4, n1, voter))).toBe(1);
+    expect(countAfter(configured(5, voter))).toBe(1);
+    expect(countAfter({ type: 'blanknessEnded', cause: '', isVoter: true })).toBe(2);
+  });
+
   it('reports how long a lost leader had been silent', () => {
     const journal = new Journal(() => 1);
     createRaftReporter(

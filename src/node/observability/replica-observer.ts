@@ -1,7 +1,12 @@
 import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
 import type { Store } from '../kv/store.ts';
-import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
+import {
+  type Configuration,
+  isVoter,
+  type Server,
+  serverOf,
+} from '../raft/membership/configuration.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -89,6 +94,13 @@ export function createRaftReporter(
   let previous: EventOf<'roleChanged'> | undefined;
   let lastLeader: string | undefined;
   let configuration: Configuration | undefined;
+  let awaitsPromotion = false;
+  const reportVoting = (votes: boolean, cause: string): void => {
+    awaitsPromotion = !votes;
+    if (!votes) return;
+    log.info({ cause }, 'this node votes from now on');
+    journal.record({ code: 'voting-enabled', node: nodeId, cause });
+  };
   const alarm = (level: 'warn' | 'error', facts: object, event: ClusterEvent): void => {
     log[level](facts, encodeEvent(event).text);
     journal.record(event);
@@ -120,6 +132,8 @@ export function createRaftReporter(
         log.info({ servers: event.configuration.servers, index }, 'configuration changed');
         for (const one of diffConfigurations(configuration, event)) journal.record(one);
         configuration = event.configuration;
+        if (awaitsPromotion)
+          reportVoting(isVoter(configuration, nodeId), `promoted at entry ${index}`);
         return;
       }
       case 'peerStateChanged':
@@ -130,8 +144,7 @@ export function createRaftReporter(
         return journal.record({ code: 'entries-lost', peer, acknowledged, index: last });
       }
       case 'blanknessEnded':
-        log.info({ cause: event.cause }, 'this node votes from now on');
-        return journal.record({ code: 'voting-enabled', node: nodeId, cause: event.cause });
+        return reportVoting(event.isVoter, event.cause);
       case 'electionTimeoutChanged':
         return log.info(
           { ms: event.electionTimeoutMs },

@@ -66,8 +66,8 @@ export type RaftEvent =
       readonly acknowledgedIndex: number;
       readonly lastIndex: number;
     }
-  /** This node started with an empty disk and can now safely vote and count toward a quorum (membership/blank.ts). */
-  | { readonly type: 'blanknessEnded'; readonly cause: string }
+  /** This node started with an empty disk and, if it is a voter, can now safely vote (membership/blank.ts). */
+  | { readonly type: 'blanknessEnded'; readonly cause: string; readonly isVoter: boolean }
   | { readonly type: 'electionTimeoutChanged'; readonly electionTimeoutMs: number }
   /**
    * A message from another cluster's node was rejected. `clusterId` is undefined if the sender is a leader without a

@@ -129,7 +129,11 @@ function hasLaterCommit(state: RaftState, request: AppendEntries): boolean {
 
 function clearBlank(state: RaftState, cause: string): void {
   state.persistence.clearBlank();
-  state.outbox.report({ type: 'blanknessEnded', cause });
+  state.outbox.report({
+    type: 'blanknessEnded',
+    cause,
+    isVoter: isVoter(state.membership.configuration, state.id),
+  });
 }
 
 function lastIndexOf({ prevLogIndex, entries }: AppendEntries): number {
