@@ -43,7 +43,7 @@ export const command: GroupDeclaration = {
       sentence: 'Create a single-use invitation, and print the command that joins with it.',
       examples: ['mokv invite create', 'mokv invite create --ttl 10m -q > invitation'],
       exitCodes: [0, 2, 4, 5, 6, 7],
-      notes: `With -q, prints only the token. Whoever uses it receives the CA key, and with it
+      notes: `With -q, prints only the token. Anyone with the token can get the CA key, which gives
 full control of the cluster until the CA is rotated.`,
       flags: createFlags,
       schema: (parts) =>

@@ -144,7 +144,7 @@ export class AccessClient {
     return this.#calls.unary(accessService.setPolicy, request, callKinds.change, options);
   }
 
-  /** Creates a single-use invitation for `mokv serve --join`. Whoever redeems its `token` receives the CA key. */
+  /** Creates a single-use invitation for `mokv serve --join`. Anyone with its `token` can get the CA key. */
   async createInvitation(
     invitation: {
       readonly ttlMs?: number;

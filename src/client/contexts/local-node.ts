@@ -9,7 +9,7 @@ export const systemCertDir = '/etc/mokv/certs';
 
 /**
  * Returns the directory of the default certificates: MOKV_CERT_DIR if a node remembers its settings there, else ~/.mokv
- * if it has a CA, else that of a managed node on this machine.
+ * if it has a CA, else the local managed node's cert-dir.
  */
 export function defaultCertDir({ home, certDir }: ConnectionEnvironment): string | undefined {
   const [own, named] = [home && join(home, '.mokv'), certDir && resolve(certDir)];

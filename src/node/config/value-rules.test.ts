@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from './load-config.ts';
-import { electionTimeoutRule, parseDurationOrZero } from './value-rules.ts';
+import { electionTimeoutRule, hostPortsRule, parseDurationOrZero } from './value-rules.ts';
 
 type Flags = Readonly<Record<string, string>>;
 
@@ -85,4 +85,15 @@ it('the election timeout must be between 1 and 10 seconds', () => {
   const texts = ['1s', '1500ms', '10s', '999ms', '11s', '1.5s', '3', ''];
   const taken = texts.filter((text) => electionTimeoutRule.schema.safeParse(text).success);
   expect(taken.map(parseDurationOrZero)).toEqual([1000, 1500, 10_000, 1500]);
+});
+
+it.each([
+  [['n1:8401', 'n2'], 'add the gossip port: n2:8401'],
+  [['::'], 'add the gossip port: [::]:8401'],
+  [['https://n1:7946/'], 'use an address, not a URL: n1:7946'],
+  [['n1:8401 n2:8401'], 'separate addresses with commas'],
+  [[':8401'], expect.stringContaining('add a host')],
+  [['n1:99999'], undefined],
+])('explains the mistake in the addresses %j', (items, hint) => {
+  expect(hostPortsRule.hintFor?.(items)).toEqual(hint);
 });

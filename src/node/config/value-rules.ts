@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { getCiphers } from 'node:tls';
 import * as z from 'zod';
 import { isHostName } from '../../pki/certificate-names.ts';
@@ -6,14 +6,15 @@ import { isClusterId, unusedCluster } from '../../shared/cluster/cluster-identit
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { isNodeName, nodeNameRule } from '../../shared/cluster/names.ts';
 import {
+  defaultGossipPort,
   type HostPort,
   isHost,
   isWildcardAddress,
   parseHostPort,
   parsePort,
+  withDefaultPort,
 } from '../../shared/net/host-port.ts';
 import { durationToMs, sizeToBytes } from '../../shared/text/quantity.ts';
-import { gossipAddressHint } from './address-hint.ts';
 
 const limits = {
   /** Minimum for remove-dead-after: long enough for gossip to detect a failure and for a node to restart. */
@@ -135,6 +136,18 @@ export const hostPortsRule: ValueRule<readonly HostPort[]> = {
   hintFor: gossipAddressHint,
   placeholder: 'HOST:PORT,...',
 };
+
+/** Explains the mistake in the first invalid gossip address, if it is a common one. */
+function gossipAddressHint(items: readonly string[]): string | undefined {
+  const text = items.find((item) => parseHostPort(item) === undefined) ?? '';
+  if (/^:?\d+$/.test(text))
+    return `add a host before the port; in bind-addr, 0.0.0.0:${defaultGossipPort} listens on all interfaces`;
+  if (/\s/.test(text)) return 'separate addresses with commas';
+  const bare = text.replace(/^\w+:\/\/([^/]*).*$/, '$1');
+  const fixed = withDefaultPort(isIPv6(bare) ? `[${bare}]` : bare, defaultGossipPort);
+  if (parseHostPort(fixed) === undefined) return undefined;
+  return `${bare === text ? 'add the gossip port' : 'use an address, not a URL'}: ${fixed}`;
+}
 
 /** An advertised address. A missing port is derived from other settings. */
 export interface AdvertisedAddress {

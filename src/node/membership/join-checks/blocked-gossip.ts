@@ -56,10 +56,12 @@ export class BlockedGossip {
     for (const [message, { lastCheck }] of this.#failures) {
       if (this.#checks - lastCheck >= limits.passesMin) this.#failures.delete(message);
     }
-    const lasting = [...this.#failures.values()].filter(({ count }) => count >= limits.failuresMin);
+    const persistent = [...this.#failures.values()].filter(
+      ({ count }) => count >= limits.failuresMin,
+    );
     alarms.set(
       'gossip-blocked',
-      lasting.map(({ alarm }) => alarm),
+      persistent.map(({ alarm }) => alarm),
     );
   }
 
