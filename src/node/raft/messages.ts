@@ -142,6 +142,8 @@ export interface TimeoutNowResponse extends Response {
 /** A follower's request for a read index (Raft thesis §6.4). Specific to mokv and never sent to Go peers. */
 export interface ReadIndex extends Envelope {
   readonly type: 'readIndex';
+  /** Whether the sender would have acknowledged a heartbeat of this term. Older releases don't report it. */
+  readonly mayVote?: boolean | undefined;
 }
 
 export interface ReadIndexResponse extends Response {

@@ -1,4 +1,5 @@
 import { invariant } from '../../shared/invariant.ts';
+import { mayVote } from './membership/blank.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { ReadIndex, ReadIndexResponse } from './messages.ts';
 import type { Leader } from './output.ts';
@@ -35,9 +36,23 @@ export function onReadIndex(state: RaftState, request: ReadIndex): void {
   const { role, outbox } = state;
   if (role.type !== 'leader' || role.reads.waiting.length >= limits.waitingMax) {
     outbox.send(buildRejection(state, request));
+  } else if (state.commitIndex >= role.startIndex && completesQuorum(state, role, request)) {
+    confirm(state, role, { type: 'remote', request }, state.commitIndex);
   } else {
     role.reads.waiting.push({ type: 'remote', request });
   }
+}
+
+/**
+ * Whether the request itself confirms leadership. It was sent after its reads began, so for those reads it proves as much
+ * as a heartbeat response would. With up to three voters, the sender and the leader are a quorum.
+ */
+function completesQuorum(state: RaftState, { peers }: Leadership, request: ReadIndex): boolean {
+  const { from, fromAddress, term } = request;
+  if (!request.mayVote || term !== state.persistence.term) return false;
+  // A node at another address may be running on a copy of the member's disk.
+  if (peers.get(from)?.address !== fromAddress) return false;
+  return hasQuorum(state.membership.configuration, (voter) => voter === state.id || voter === from);
 }
 
 /**
@@ -79,18 +94,18 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
   if (state.now - round.startedAt >= state.settings.electionTimeoutMs) {
     reads.waiting = [...round.reads, ...reads.waiting];
   } else {
-    for (const read of round.reads) confirm(state, read, round.index);
-    // If a follower requested one of these reads, send the commit index now. The follower cannot serve the read until
-    // its own commit index reaches the read index.
-    const isRemote = round.reads.some(({ type }) => type === 'remote');
-    if (isRemote) leadership.commitToSend = state.commitIndex;
+    for (const read of round.reads) confirm(state, leadership, read, round.index);
   }
 }
 
-function confirm(state: RaftState, read: Read, index: number): void {
+function confirm(state: RaftState, leadership: Leadership, read: Read, index: number): void {
   const { outbox } = state;
   if (read.type === 'local') outbox.completeRead({ id: read.id, type: 'confirmed', index });
-  else outbox.send({ ...responseEnvelope(state, read.request), type: 'readIndexResponse', index });
+  else {
+    outbox.send({ ...responseEnvelope(state, read.request), type: 'readIndexResponse', index });
+    // Send the commit index now. The follower cannot serve the read until its own commit index reaches the read index.
+    leadership.commitToSend = state.commitIndex;
+  }
 }
 
 /** Fails all reads because this node is no longer the leader. */
@@ -113,7 +128,11 @@ export function forwardReads(state: RaftState, follower: Follower): void {
   const { reads, leader } = follower;
   if (reads.request !== undefined || reads.waiting.length === 0) return;
   invariant(leader !== undefined, 'cannot forward pending reads without a known leader');
-  const request = { ...requestEnvelope(state, leader), type: 'readIndex' as const };
+  const request: ReadIndex = {
+    ...requestEnvelope(state, leader),
+    type: 'readIndex',
+    mayVote: mayVote(state),
+  };
   reads.request = { rpcId: request.rpcId, sentAt: state.now, ids: reads.waiting };
   reads.waiting = [];
   state.outbox.send(request);

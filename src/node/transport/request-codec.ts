@@ -96,6 +96,7 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
     case 'readIndex':
       return encodeFrame(rpcTypes.readIndex, readIndexRecord, {
         ...buildHeader(request),
+        MayVote: request.mayVote ?? false,
         Term: request.term,
       });
   }
@@ -150,6 +151,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       return checkVersion(record, {
         ...decodeEnvelope(record, '', receiver),
         type: 'readIndex',
+        mayVote: record.MayVote || undefined,
         term: termOf(record),
       });
     }

@@ -227,6 +227,7 @@ export const readIndexRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...requestExtensions,
+  MayVote: omitEmpty(bool),
 });
 
 export const readIndexResponseRecord = struct({

@@ -119,7 +119,7 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
       }),
       // A TimeoutNow has no term on the wire.
       fc.constant({ type: 'timeoutNow' as const, term: 0 }),
-      fc.constant({ type: 'readIndex' as const }),
+      fc.record({ type: fc.constant('readIndex'), mayVote: fc.constantFrom(true, undefined) }),
     )
     .map((specific) => ({ ...common, ...specific })),
 );
