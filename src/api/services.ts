@@ -1,7 +1,6 @@
-import type { Writer } from 'protobufjs/minimal.js';
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { bufferOf } from '../shared/keys/byte-string.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
+import type { MessageWriter } from './message-writer.ts';
 import { StrictReader } from './strict-reader.ts';
 
 /** A typed method definition in the form that grpc-js clients and servers expect. */
@@ -20,7 +19,7 @@ export interface Method<RequestShape, Request, ResponseShape, Response> {
 }
 
 export interface MessageType<Shape, Message> {
-  encode(message: Shape): Writer;
+  encode(message: Shape): MessageWriter;
   decode(reader: StrictReader): Message;
 }
 
@@ -283,7 +282,7 @@ export function method<RequestShape, Request, ResponseShape, Response>(
     path,
     requestStream: false,
     responseStream: false,
-    requestSerialize: (message) => encode(request, message),
+    requestSerialize: (message) => request.encode(message).finish(),
     requestDeserialize: (bytes) => {
       try {
         return request.decode(StrictReader.over(bytes));
@@ -291,15 +290,11 @@ export function method<RequestShape, Request, ResponseShape, Response>(
         return new MokvError('INVALID_ARGUMENT', `malformed request: ${messageOf(error)}`);
       }
     },
-    responseSerialize: (message) => encode(response, message),
+    responseSerialize: (message) => response.encode(message).finish(),
     responseDeserialize: (bytes) => response.decode(StrictReader.over(bytes)),
   };
 }
 
 function streaming(sides: { requestStream?: true; responseStream?: true }): typeof method {
   return (path, request, response) => ({ ...method(path, request, response), ...sides });
-}
-
-function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {
-  return bufferOf(type.encode(message).finish());
 }

@@ -1,4 +1,5 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
+import { MessageWriter } from "../message-writer.ts";
 import * as $protobuf from "protobufjs";
 /** Namespace etcdserverpb. */
 export namespace etcdserverpb {
@@ -34,7 +35,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAuthRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AuthRequest message from the specified reader or buffer.
@@ -78,7 +79,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAuthResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AuthResponse message from the specified reader or buffer.
@@ -128,7 +129,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AuthStatusResponse message from the specified reader or buffer.
@@ -184,7 +185,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseHeader, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IResponseHeader, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ResponseHeader message from the specified reader or buffer.
@@ -294,7 +295,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IRangeRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a RangeRequest message from the specified reader or buffer.
@@ -369,7 +370,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IRangeResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a RangeResponse message from the specified reader or buffer.
@@ -407,7 +408,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a RangeStreamResponse message from the specified reader or buffer.
@@ -475,7 +476,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IPutRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a PutRequest message from the specified reader or buffer.
@@ -519,7 +520,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IPutResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a PutResponse message from the specified reader or buffer.
@@ -569,7 +570,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -619,7 +620,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -678,7 +679,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRequestOp, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IRequestOp, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a RequestOp message from the specified reader or buffer.
@@ -737,7 +738,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseOp, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IResponseOp, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ResponseOp message from the specified reader or buffer.
@@ -826,7 +827,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ICompare, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a Compare message from the specified reader or buffer.
@@ -896,7 +897,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ITxnRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a TxnRequest message from the specified reader or buffer.
@@ -946,7 +947,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ITxnResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a TxnResponse message from the specified reader or buffer.
@@ -990,7 +991,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ICompactionRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a CompactionRequest message from the specified reader or buffer.
@@ -1028,7 +1029,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ICompactionResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a CompactionResponse message from the specified reader or buffer.
@@ -1090,7 +1091,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMember, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMember, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a Member message from the specified reader or buffer.
@@ -1134,7 +1135,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberAddRequest message from the specified reader or buffer.
@@ -1184,7 +1185,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberAddResponse message from the specified reader or buffer.
@@ -1222,7 +1223,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberRemoveRequest message from the specified reader or buffer.
@@ -1266,7 +1267,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberRemoveResponse message from the specified reader or buffer.
@@ -1310,7 +1311,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberUpdateRequest message from the specified reader or buffer.
@@ -1354,7 +1355,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberUpdateResponse message from the specified reader or buffer.
@@ -1392,7 +1393,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberListRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberListRequest message from the specified reader or buffer.
@@ -1436,7 +1437,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberListResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberListResponse message from the specified reader or buffer.
@@ -1474,7 +1475,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberPromoteRequest message from the specified reader or buffer.
@@ -1518,7 +1519,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MemberPromoteResponse message from the specified reader or buffer.
@@ -1562,7 +1563,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseGrantRequest message from the specified reader or buffer.
@@ -1618,7 +1619,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseGrantResponse message from the specified reader or buffer.
@@ -1656,7 +1657,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseRevokeRequest message from the specified reader or buffer.
@@ -1694,7 +1695,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseRevokeResponse message from the specified reader or buffer.
@@ -1732,7 +1733,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseKeepAliveRequest message from the specified reader or buffer.
@@ -1782,7 +1783,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseKeepAliveResponse message from the specified reader or buffer.
@@ -1826,7 +1827,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseTimeToLiveRequest message from the specified reader or buffer.
@@ -1888,7 +1889,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseTimeToLiveResponse message from the specified reader or buffer.
@@ -1920,7 +1921,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseLeasesRequest message from the specified reader or buffer.
@@ -1958,7 +1959,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseStatus, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseStatus message from the specified reader or buffer.
@@ -2002,7 +2003,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaseLeasesResponse message from the specified reader or buffer.
@@ -2059,7 +2060,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAlarmRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AlarmRequest message from the specified reader or buffer.
@@ -2113,7 +2114,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmMember, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAlarmMember, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AlarmMember message from the specified reader or buffer.
@@ -2157,7 +2158,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IAlarmResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an AlarmResponse message from the specified reader or buffer.
@@ -2189,7 +2190,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IStatusRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a StatusRequest message from the specified reader or buffer.
@@ -2299,7 +2300,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IStatusResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a StatusResponse message from the specified reader or buffer.
@@ -2343,7 +2344,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DowngradeInfo message from the specified reader or buffer.
@@ -2375,7 +2376,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DefragmentRequest message from the specified reader or buffer.
@@ -2413,7 +2414,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DefragmentResponse message from the specified reader or buffer.
@@ -2445,7 +2446,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IHashRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a HashRequest message from the specified reader or buffer.
@@ -2489,7 +2490,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IHashResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a HashResponse message from the specified reader or buffer.
@@ -2527,7 +2528,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IHashKVRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a HashKVRequest message from the specified reader or buffer.
@@ -2583,7 +2584,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IHashKVResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a HashKVResponse message from the specified reader or buffer.
@@ -2615,7 +2616,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -2671,7 +2672,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a SnapshotResponse message from the specified reader or buffer.
@@ -2709,7 +2710,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MoveLeaderRequest message from the specified reader or buffer.
@@ -2747,7 +2748,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a MoveLeaderResponse message from the specified reader or buffer.
@@ -2779,7 +2780,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DowngradeRequest message from the specified reader or buffer.
@@ -2811,7 +2812,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DowngradeResponse message from the specified reader or buffer.
@@ -2864,7 +2865,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IWatchRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2944,7 +2945,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a WatchCreateRequest message from the specified reader or buffer.
@@ -2991,7 +2992,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a WatchCancelRequest message from the specified reader or buffer.
@@ -3023,7 +3024,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a WatchProgressRequest message from the specified reader or buffer.
@@ -3103,7 +3104,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: etcdserverpb.IWatchResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a WatchResponse message from the specified reader or buffer.
@@ -3175,7 +3176,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IKeyValue, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: mvccpb.IKeyValue, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a KeyValue message from the specified reader or buffer.
@@ -3225,7 +3226,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: mvccpb.IEvent, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an Event message from the specified reader or buffer.
@@ -3294,7 +3295,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderKey, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.ILeaderKey, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaderKey message from the specified reader or buffer.
@@ -3344,7 +3345,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.ICampaignRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a CampaignRequest message from the specified reader or buffer.
@@ -3388,7 +3389,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.ICampaignResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a CampaignResponse message from the specified reader or buffer.
@@ -3432,7 +3433,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.IProclaimRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ProclaimRequest message from the specified reader or buffer.
@@ -3470,7 +3471,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.IProclaimResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ProclaimResponse message from the specified reader or buffer.
@@ -3508,7 +3509,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.ILeaderRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaderRequest message from the specified reader or buffer.
@@ -3552,7 +3553,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.ILeaderResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LeaderResponse message from the specified reader or buffer.
@@ -3590,7 +3591,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.IResignRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ResignRequest message from the specified reader or buffer.
@@ -3628,7 +3629,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3electionpb.IResignResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ResignResponse message from the specified reader or buffer.
@@ -3676,7 +3677,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3lockpb.ILockRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LockRequest message from the specified reader or buffer.
@@ -3720,7 +3721,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3lockpb.ILockResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a LockResponse message from the specified reader or buffer.
@@ -3758,7 +3759,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3lockpb.IUnlockRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an UnlockRequest message from the specified reader or buffer.
@@ -3796,7 +3797,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: v3lockpb.IUnlockResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an UnlockResponse message from the specified reader or buffer.

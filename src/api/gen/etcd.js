@@ -1,4 +1,5 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
+import { MessageWriter } from "../message-writer.ts";
 import { toLong, readInt64, readUint64 } from '../int64.ts';
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
@@ -70,7 +71,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -192,7 +193,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -323,7 +324,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthStatusResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -469,7 +470,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         ResponseHeader.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -702,7 +703,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -945,7 +946,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1073,7 +1074,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeStreamResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1225,7 +1226,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         PutRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1371,7 +1372,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         PutResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1502,7 +1503,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DeleteRangeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1640,7 +1641,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DeleteRangeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1803,7 +1804,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RequestOp.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1969,7 +1970,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         ResponseOp.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2180,7 +2181,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         Compare.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2394,7 +2395,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         TxnRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2541,7 +2542,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         TxnResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2672,7 +2673,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         CompactionRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2785,7 +2786,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         CompactionResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2930,7 +2931,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         Member.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3077,7 +3078,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberAddRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3212,7 +3213,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberAddResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3334,7 +3335,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberRemoveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3451,7 +3452,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberRemoveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3577,7 +3578,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberUpdateRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3703,7 +3704,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberUpdateResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3819,7 +3820,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberListRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3936,7 +3937,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberListResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4052,7 +4053,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberPromoteRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4169,7 +4170,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberPromoteResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4294,7 +4295,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseGrantRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4434,7 +4435,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseGrantResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4559,7 +4560,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseRevokeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4666,7 +4667,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseRevokeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4773,7 +4774,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseKeepAliveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4898,7 +4899,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseKeepAliveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5026,7 +5027,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseTimeToLiveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5176,7 +5177,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseTimeToLiveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5301,7 +5302,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseLeasesRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5402,7 +5403,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseStatus.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5519,7 +5520,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseLeasesResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5669,7 +5670,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5813,7 +5814,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmMember.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5936,7 +5937,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6043,7 +6044,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         StatusRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6253,7 +6254,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         StatusResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6444,7 +6445,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeInfo.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6548,7 +6549,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DefragmentRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6649,7 +6650,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DefragmentResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6747,7 +6748,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6857,7 +6858,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6970,7 +6971,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashKVRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7104,7 +7105,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashKVResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7220,7 +7221,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         SnapshotRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7348,7 +7349,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         SnapshotResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7473,7 +7474,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MoveLeaderRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7580,7 +7581,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MoveLeaderResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7678,7 +7679,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7770,7 +7771,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7903,7 +7904,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8086,7 +8087,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchCreateRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8266,7 +8267,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchCancelRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8364,7 +8365,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchProgressRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8529,7 +8530,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8738,7 +8739,7 @@ export const mvccpb = $root.mvccpb = (() => {
          */
         KeyValue.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8893,7 +8894,7 @@ export const mvccpb = $root.mvccpb = (() => {
          */
         Event.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9065,7 +9066,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderKey.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9208,7 +9209,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         CampaignRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9336,7 +9337,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         CampaignResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9458,7 +9459,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ProclaimRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9571,7 +9572,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ProclaimResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9678,7 +9679,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9794,7 +9795,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9907,7 +9908,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ResignRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10014,7 +10015,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ResignResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10142,7 +10143,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         LockRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10264,7 +10265,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         LockResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10377,7 +10378,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         UnlockRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10484,7 +10485,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         UnlockResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)

@@ -1,4 +1,5 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
+import { MessageWriter } from "../message-writer.ts";
 import * as $protobuf from "protobufjs";
 /** Namespace api. */
 export namespace api {
@@ -53,7 +54,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IRequestId, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IRequestId, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a RequestId message from the specified reader or buffer.
@@ -125,7 +126,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ICondition, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.ICondition, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a Condition message from the specified reader or buffer.
@@ -188,7 +189,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IAuthor, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IAuthor, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an Author message from the specified reader or buffer.
@@ -293,7 +294,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IItem, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IItem, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes an Item message from the specified reader or buffer.
@@ -362,7 +363,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IGetRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a GetRequest message from the specified reader or buffer.
@@ -413,7 +414,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IListRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a ListRequest message from the specified reader or buffer.
@@ -518,7 +519,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IGetResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a GetResponse message from the specified reader or buffer.
@@ -617,7 +618,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.ISetRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a SetRequest message from the specified reader or buffer.
@@ -686,7 +687,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.ISetResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a SetResponse message from the specified reader or buffer.
@@ -761,7 +762,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IDeleteRequest, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DeleteRequest message from the specified reader or buffer.
@@ -824,7 +825,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IDeleteResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a DeleteResponse message from the specified reader or buffer.
@@ -881,7 +882,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IServer, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IServer, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a Server message from the specified reader or buffer.
@@ -932,7 +933,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetServersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        public static encode(message: api.IGetServersResponse, writer?: MessageWriter): MessageWriter;
 
         /**
          * Decodes a GetServersResponse message from the specified reader or buffer.
@@ -996,7 +997,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyRange, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeyRange, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeyRange message from the specified reader or buffer.
@@ -1131,7 +1132,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRangeRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RangeRequest message from the specified reader or buffer.
@@ -1230,7 +1231,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRangeResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RangeResponse message from the specified reader or buffer.
@@ -1281,7 +1282,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyGroup, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeyGroup, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeyGroup message from the specified reader or buffer.
@@ -1350,7 +1351,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDeleteRangeRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -1401,7 +1402,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDeleteRangeResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -1476,7 +1477,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITouchRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TouchRequest message from the specified reader or buffer.
@@ -1533,7 +1534,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITouchResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TouchResponse message from the specified reader or buffer.
@@ -1602,7 +1603,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIncrementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IIncrementRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an IncrementRequest message from the specified reader or buffer.
@@ -1680,7 +1681,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICompare, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Compare message from the specified reader or buffer.
@@ -1775,7 +1776,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOperation, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an Operation message from the specified reader or buffer.
@@ -1859,7 +1860,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOperationResult, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OperationResult message from the specified reader or buffer.
@@ -1922,7 +1923,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFailure, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IFailure, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Failure message from the specified reader or buffer.
@@ -1997,7 +1998,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnRequest message from the specified reader or buffer.
@@ -2054,7 +2055,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnResponse message from the specified reader or buffer.
@@ -2099,7 +2100,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IBatchRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a BatchRequest message from the specified reader or buffer.
@@ -2144,7 +2145,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IBatchResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a BatchResponse message from the specified reader or buffer.
@@ -2189,7 +2190,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPipelineRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PipelineRequest message from the specified reader or buffer.
@@ -2240,7 +2241,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPipelinedOperation, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PipelinedOperation message from the specified reader or buffer.
@@ -2285,7 +2286,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPipelineResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PipelineResponse message from the specified reader or buffer.
@@ -2336,7 +2337,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPipelinedResult, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PipelinedResult message from the specified reader or buffer.
@@ -2411,7 +2412,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IImportRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ImportRequest message from the specified reader or buffer.
@@ -2468,7 +2469,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportedItem, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IImportedItem, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ImportedItem message from the specified reader or buffer.
@@ -2525,7 +2526,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IImportResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ImportResponse message from the specified reader or buffer.
@@ -2600,7 +2601,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWatchRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2669,7 +2670,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWatchResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WatchResponse message from the specified reader or buffer.
@@ -2744,7 +2745,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWatchEvent, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WatchEvent message from the specified reader or buffer.
@@ -2798,7 +2799,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOutcomeRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OutcomeRequest message from the specified reader or buffer.
@@ -2855,7 +2856,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOutcomeResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OutcomeResponse message from the specified reader or buffer.
@@ -2900,7 +2901,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISessionsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SessionsRequest message from the specified reader or buffer.
@@ -2951,7 +2952,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISessionsResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SessionsResponse message from the specified reader or buffer.
@@ -3020,7 +3021,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISession, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISession, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Session message from the specified reader or buffer.
@@ -3071,7 +3072,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGrantLeaseRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GrantLeaseRequest message from the specified reader or buffer.
@@ -3128,7 +3129,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGrantLeaseResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GrantLeaseResponse message from the specified reader or buffer.
@@ -3173,7 +3174,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeepLeaseRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeepLeaseRequest message from the specified reader or buffer.
@@ -3218,7 +3219,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeepLeaseResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeepLeaseResponse message from the specified reader or buffer.
@@ -3269,7 +3270,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeLeaseRequest message from the specified reader or buffer.
@@ -3320,7 +3321,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeLeaseResponse message from the specified reader or buffer.
@@ -3371,7 +3372,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeasesRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeasesRequest message from the specified reader or buffer.
@@ -3416,7 +3417,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeasesResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeasesResponse message from the specified reader or buffer.
@@ -3497,7 +3498,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILease, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILease, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Lease message from the specified reader or buffer.
@@ -3536,7 +3537,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.INewChangesetRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a NewChangesetRequest message from the specified reader or buffer.
@@ -3581,7 +3582,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.INewChangesetResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a NewChangesetResponse message from the specified reader or buffer.
@@ -3632,7 +3633,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IVersionsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a VersionsRequest message from the specified reader or buffer.
@@ -3695,7 +3696,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IVersionsResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a VersionsResponse message from the specified reader or buffer.
@@ -3746,7 +3747,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpans, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeasedSpans, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeasedSpans message from the specified reader or buffer.
@@ -3803,7 +3804,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpan, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeasedSpan, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeasedSpan message from the specified reader or buffer.
@@ -3869,7 +3870,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevisionAtRequest message from the specified reader or buffer.
@@ -3920,7 +3921,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevisionAtResponse message from the specified reader or buffer.
@@ -3959,7 +3960,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRetentionRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RetentionRequest message from the specified reader or buffer.
@@ -4004,7 +4005,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRetentionResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RetentionResponse message from the specified reader or buffer.
@@ -4079,7 +4080,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRetentionRule, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RetentionRule message from the specified reader or buffer.
@@ -4136,7 +4137,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetRetentionRequest message from the specified reader or buffer.
@@ -4181,7 +4182,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPurgeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPurgeRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PurgeRequest message from the specified reader or buffer.
@@ -4238,7 +4239,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForgetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IForgetResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ForgetResponse message from the specified reader or buffer.
@@ -4289,7 +4290,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStatusRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StatusRequest message from the specified reader or buffer.
@@ -4628,7 +4629,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStatusResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StatusResponse message from the specified reader or buffer.
@@ -4673,7 +4674,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGossipKeys, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GossipKeys message from the specified reader or buffer.
@@ -4748,7 +4749,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IMemoryUsage, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a MemoryUsage message from the specified reader or buffer.
@@ -4805,7 +4806,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryConsumer, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IMemoryConsumer, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a MemoryConsumer message from the specified reader or buffer.
@@ -4874,7 +4875,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICallQueue, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICallQueue, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CallQueue message from the specified reader or buffer.
@@ -4943,7 +4944,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IClientUsage, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ClientUsage message from the specified reader or buffer.
@@ -5018,7 +5019,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAlarm, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IAlarm, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an Alarm message from the specified reader or buffer.
@@ -5087,7 +5088,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IBackupStatus, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a BackupStatus message from the specified reader or buffer.
@@ -5150,7 +5151,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITlsFiles, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITlsFiles, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TlsFiles message from the specified reader or buffer.
@@ -5207,7 +5208,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationLists, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevocationLists, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevocationLists message from the specified reader or buffer.
@@ -5264,7 +5265,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRules, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IAccessRules, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an AccessRules message from the specified reader or buffer.
@@ -5357,7 +5358,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPeerProgress, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPeerProgress, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PeerProgress message from the specified reader or buffer.
@@ -5432,7 +5433,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftServer, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRaftServer, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RaftServer message from the specified reader or buffer.
@@ -5495,7 +5496,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IAddMemberRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an AddMemberRequest message from the specified reader or buffer.
@@ -5534,7 +5535,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IAddMemberResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an AddMemberResponse message from the specified reader or buffer.
@@ -5579,7 +5580,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPromoteMemberRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PromoteMemberRequest message from the specified reader or buffer.
@@ -5618,7 +5619,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPromoteMemberResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PromoteMemberResponse message from the specified reader or buffer.
@@ -5663,7 +5664,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDemoteMemberRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DemoteMemberRequest message from the specified reader or buffer.
@@ -5702,7 +5703,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDemoteMemberResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DemoteMemberResponse message from the specified reader or buffer.
@@ -5747,7 +5748,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRemoveMemberRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RemoveMemberRequest message from the specified reader or buffer.
@@ -5786,7 +5787,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRemoveMemberResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RemoveMemberResponse message from the specified reader or buffer.
@@ -5831,7 +5832,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TransferLeadershipRequest message from the specified reader or buffer.
@@ -5876,7 +5877,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TransferLeadershipResponse message from the specified reader or buffer.
@@ -5915,7 +5916,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStepDownRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StepDownRequest message from the specified reader or buffer.
@@ -5954,7 +5955,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStepDownResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StepDownResponse message from the specified reader or buffer.
@@ -6011,7 +6012,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IClusterEventsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ClusterEventsRequest message from the specified reader or buffer.
@@ -6092,7 +6093,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IClusterEvent, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ClusterEvent message from the specified reader or buffer.
@@ -6143,7 +6144,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStatsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StatsRequest message from the specified reader or buffer.
@@ -6248,7 +6249,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsBucket, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStatsBucket, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StatsBucket message from the specified reader or buffer.
@@ -6323,7 +6324,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationStats, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOperationStats, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OperationStats message from the specified reader or buffer.
@@ -6374,7 +6375,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IHashRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a HashRequest message from the specified reader or buffer.
@@ -6449,7 +6450,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IHashResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a HashResponse message from the specified reader or buffer.
@@ -6494,7 +6495,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRaftLogRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RaftLogRequest message from the specified reader or buffer.
@@ -6545,7 +6546,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRaftLogResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RaftLogResponse message from the specified reader or buffer.
@@ -6620,7 +6621,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogEntry, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRaftLogEntry, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RaftLogEntry message from the specified reader or buffer.
@@ -6665,7 +6666,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.INodeInfoRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a NodeInfoRequest message from the specified reader or buffer.
@@ -6782,7 +6783,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.INodeInfoResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a NodeInfoResponse message from the specified reader or buffer.
@@ -6833,7 +6834,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IConnectedName, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IConnectedName, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ConnectedName message from the specified reader or buffer.
@@ -6902,7 +6903,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICertificateInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICertificateInfo, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CertificateInfo message from the specified reader or buffer.
@@ -6947,7 +6948,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOkToStopRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OkToStopRequest message from the specified reader or buffer.
@@ -7016,7 +7017,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IOkToStopResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an OkToStopResponse message from the specified reader or buffer.
@@ -7061,7 +7062,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SaveSnapshotRequest message from the specified reader or buffer.
@@ -7121,7 +7122,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotPart, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotPart, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotPart message from the specified reader or buffer.
@@ -7202,7 +7203,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotSummary, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotSummary, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotSummary message from the specified reader or buffer.
@@ -7268,7 +7269,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RestoreSnapshotRequest message from the specified reader or buffer.
@@ -7325,7 +7326,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreStart, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRestoreStart, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RestoreStart message from the specified reader or buffer.
@@ -7382,7 +7383,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupSize, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IBackupSize, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a BackupSize message from the specified reader or buffer.
@@ -7439,7 +7440,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IItemTotals, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IItemTotals, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ItemTotals message from the specified reader or buffer.
@@ -7502,7 +7503,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RestoreSnapshotResponse message from the specified reader or buffer.
@@ -7541,7 +7542,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICompactRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CompactRequest message from the specified reader or buffer.
@@ -7586,7 +7587,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICompactResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CompactResponse message from the specified reader or buffer.
@@ -7625,7 +7626,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IReloadRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ReloadRequest message from the specified reader or buffer.
@@ -7664,7 +7665,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IReloadResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ReloadResponse message from the specified reader or buffer.
@@ -7709,7 +7710,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetLogLevelRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetLogLevelRequest message from the specified reader or buffer.
@@ -7754,7 +7755,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetLogLevelResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetLogLevelResponse message from the specified reader or buffer.
@@ -7799,7 +7800,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDrainRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DrainRequest message from the specified reader or buffer.
@@ -7838,7 +7839,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDrainResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DrainResponse message from the specified reader or buffer.
@@ -7877,7 +7878,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWhoAmIRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WhoAmIRequest message from the specified reader or buffer.
@@ -7958,7 +7959,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWhoAmIResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WhoAmIResponse message from the specified reader or buffer.
@@ -8015,7 +8016,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IExplainRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ExplainRequest message from the specified reader or buffer.
@@ -8102,7 +8103,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IExplainResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ExplainResponse message from the specified reader or buffer.
@@ -8153,7 +8154,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWhoCanRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WhoCanRequest message from the specified reader or buffer.
@@ -8216,7 +8217,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWhoCanResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WhoCanResponse message from the specified reader or buffer.
@@ -8279,7 +8280,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPartialAccess, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPartialAccess, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PartialAccess message from the specified reader or buffer.
@@ -8318,7 +8319,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGetPolicyRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GetPolicyRequest message from the specified reader or buffer.
@@ -8387,7 +8388,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGetPolicyResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GetPolicyResponse message from the specified reader or buffer.
@@ -8450,7 +8451,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetPolicyRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetPolicyRequest message from the specified reader or buffer.
@@ -8507,7 +8508,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetPolicyResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetPolicyResponse message from the specified reader or buffer.
@@ -8546,7 +8547,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGetRotationRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GetRotationRequest message from the specified reader or buffer.
@@ -8633,7 +8634,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRotationStatus, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RotationStatus message from the specified reader or buffer.
@@ -8690,7 +8691,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRotationRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RotationRequest message from the specified reader or buffer.
@@ -8735,7 +8736,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRotationResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RotationResponse message from the specified reader or buffer.
@@ -8828,7 +8829,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubject, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISubject, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Subject message from the specified reader or buffer.
@@ -8879,7 +8880,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IAccessRule, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an AccessRule message from the specified reader or buffer.
@@ -8948,7 +8949,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IToken, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Token message from the specified reader or buffer.
@@ -9011,7 +9012,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssuedCertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IIssuedCertificate, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an IssuedCertificate message from the specified reader or buffer.
@@ -9050,7 +9051,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListSubjectsRequest message from the specified reader or buffer.
@@ -9095,7 +9096,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListSubjectsResponse message from the specified reader or buffer.
@@ -9188,7 +9189,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ChangeSubjectRequest message from the specified reader or buffer.
@@ -9245,7 +9246,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an IssueCertificateRequest message from the specified reader or buffer.
@@ -9308,7 +9309,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an IssueCertificateResponse message from the specified reader or buffer.
@@ -9359,7 +9360,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RemoveSubjectRequest message from the specified reader or buffer.
@@ -9422,7 +9423,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubjectResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISubjectResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SubjectResponse message from the specified reader or buffer.
@@ -9473,7 +9474,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetTokenAuthRequest message from the specified reader or buffer.
@@ -9518,7 +9519,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetTokenAuthResponse message from the specified reader or buffer.
@@ -9575,7 +9576,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CreateTokenRequest message from the specified reader or buffer.
@@ -9620,7 +9621,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeTokenRequest message from the specified reader or buffer.
@@ -9677,7 +9678,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITokenResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TokenResponse message from the specified reader or buffer.
@@ -9740,7 +9741,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevocation, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Revocation message from the specified reader or buffer.
@@ -9809,7 +9810,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationTarget, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevocationTarget, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevocationTarget message from the specified reader or buffer.
@@ -9860,7 +9861,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeCertificatesRequest message from the specified reader or buffer.
@@ -9911,7 +9912,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeCertificatesResponse message from the specified reader or buffer.
@@ -9970,7 +9971,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Result message from the specified reader or buffer.
@@ -10010,7 +10011,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListRevocationsRequest message from the specified reader or buffer.
@@ -10055,7 +10056,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListRevocationsResponse message from the specified reader or buffer.
@@ -10094,7 +10095,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IMembersRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a MembersRequest message from the specified reader or buffer.
@@ -10151,7 +10152,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IMembersResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a MembersResponse message from the specified reader or buffer.
@@ -10226,7 +10227,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolMember, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPoolMember, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PoolMember message from the specified reader or buffer.
@@ -10277,7 +10278,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRttRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RttRequest message from the specified reader or buffer.
@@ -10322,7 +10323,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRttResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RttResponse message from the specified reader or buffer.
@@ -10361,7 +10362,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IEventsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an EventsRequest message from the specified reader or buffer.
@@ -10430,7 +10431,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IPoolEvent, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a PoolEvent message from the specified reader or buffer.
@@ -10475,7 +10476,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IJoinRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a JoinRequest message from the specified reader or buffer.
@@ -10520,7 +10521,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IJoinResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a JoinResponse message from the specified reader or buffer.
@@ -10571,7 +10572,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IJoinResult, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a JoinResult message from the specified reader or buffer.
@@ -10622,7 +10623,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IForceLeaveRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ForceLeaveRequest message from the specified reader or buffer.
@@ -10661,7 +10662,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IForceLeaveResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ForceLeaveResponse message from the specified reader or buffer.
@@ -10700,7 +10701,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeaveRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeaveRequest message from the specified reader or buffer.
@@ -10739,7 +10740,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ILeaveResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a LeaveResponse message from the specified reader or buffer.
@@ -10790,7 +10791,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeysRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeysRequest message from the specified reader or buffer.
@@ -10835,7 +10836,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeysResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeysResponse message from the specified reader or buffer.
@@ -10904,7 +10905,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeyAnswer, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeyAnswer message from the specified reader or buffer.
@@ -10955,7 +10956,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISendEventRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SendEventRequest message from the specified reader or buffer.
@@ -10994,7 +10995,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISendEventResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SendEventResponse message from the specified reader or buffer.
@@ -11045,7 +11046,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IQueryRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a QueryRequest message from the specified reader or buffer.
@@ -11102,7 +11103,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IQueryAnswer, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a QueryAnswer message from the specified reader or buffer.
@@ -11183,7 +11184,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IInvitation, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an Invitation message from the specified reader or buffer.
@@ -11240,7 +11241,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a CreateInvitationRequest message from the specified reader or buffer.
@@ -11315,7 +11316,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IInvitationResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an InvitationResponse message from the specified reader or buffer.
@@ -11354,7 +11355,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListInvitationsRequest message from the specified reader or buffer.
@@ -11399,7 +11400,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ListInvitationsResponse message from the specified reader or buffer.
@@ -11444,7 +11445,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeInvitationRequest message from the specified reader or buffer.
@@ -11525,7 +11526,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RedeemInvitationRequest message from the specified reader or buffer.
@@ -11618,7 +11619,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RedeemInvitationResponse message from the specified reader or buffer.
@@ -11693,7 +11694,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationToken, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IInvitationToken, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an InvitationToken message from the specified reader or buffer.
@@ -11756,7 +11757,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRound, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRound, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Round message from the specified reader or buffer.
@@ -11924,7 +11925,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ICommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Command message from the specified reader or buffer.
@@ -11981,7 +11982,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStateLimits, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStateLimits, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StateLimits message from the specified reader or buffer.
@@ -12038,7 +12039,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoreCeiling, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStoreCeiling, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StoreCeiling message from the specified reader or buffer.
@@ -12101,7 +12102,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRequestKey, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRequestKey, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RequestKey message from the specified reader or buffer.
@@ -12173,7 +12174,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWriteCondition, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IWriteCondition, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a WriteCondition message from the specified reader or buffer.
@@ -12278,7 +12279,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetCommand message from the specified reader or buffer.
@@ -12335,7 +12336,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDeleteCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DeleteCommand message from the specified reader or buffer.
@@ -12392,7 +12393,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IDeleteRangeCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a DeleteRangeCommand message from the specified reader or buffer.
@@ -12449,7 +12450,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITouchCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TouchCommand message from the specified reader or buffer.
@@ -12506,7 +12507,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnCommand message from the specified reader or buffer.
@@ -12596,7 +12597,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCompare, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnCompare, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnCompare message from the specified reader or buffer.
@@ -12680,7 +12681,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnOperation, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnOperation message from the specified reader or buffer.
@@ -12737,7 +12738,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRange, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ITxnRange, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a TxnRange message from the specified reader or buffer.
@@ -12800,7 +12801,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IGrantLeaseCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a GrantLeaseCommand message from the specified reader or buffer.
@@ -12845,7 +12846,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeepLeaseCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeepLeaseCommand message from the specified reader or buffer.
@@ -12890,7 +12891,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RevokeLeaseCommand message from the specified reader or buffer.
@@ -12935,7 +12936,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExpireCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IExpireCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ExpireCommand message from the specified reader or buffer.
@@ -13004,7 +13005,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStageRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStageRestoreCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StageRestoreCommand message from the specified reader or buffer.
@@ -13091,7 +13092,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedKey, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStagedKey, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StagedKey message from the specified reader or buffer.
@@ -13154,7 +13155,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStagedLease, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StagedLease message from the specified reader or buffer.
@@ -13241,7 +13242,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFinishRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IFinishRestoreCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a FinishRestoreCommand message from the specified reader or buffer.
@@ -13310,7 +13311,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SetSubjectCommand message from the specified reader or buffer.
@@ -13463,7 +13464,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRecord, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotRecord, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotRecord message from the specified reader or buffer.
@@ -13517,7 +13518,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKept, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKept, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Kept message from the specified reader or buffer.
@@ -13586,7 +13587,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeptRule, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeptRule message from the specified reader or buffer.
@@ -13691,7 +13692,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptVersion, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IKeptVersion, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a KeptVersion message from the specified reader or buffer.
@@ -13880,7 +13881,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotHeader, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotHeader, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotHeader message from the specified reader or buffer.
@@ -13943,7 +13944,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClockEpoch, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IClockEpoch, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ClockEpoch message from the specified reader or buffer.
@@ -14012,7 +14013,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotLease, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotLease message from the specified reader or buffer.
@@ -14075,7 +14076,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotClient, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotClient, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotClient message from the specified reader or buffer.
@@ -14138,7 +14139,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.ISnapshotRequest, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -14288,7 +14289,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedOutcome, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRememberedOutcome, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RememberedOutcome message from the specified reader or buffer.
@@ -14339,7 +14340,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRememberedLease, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RememberedLease message from the specified reader or buffer.
@@ -14420,7 +14421,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedItem, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRememberedItem, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RememberedItem message from the specified reader or buffer.
@@ -14471,7 +14472,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedTxn, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRememberedTxn, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RememberedTxn message from the specified reader or buffer.
@@ -14531,7 +14532,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IRememberedResult, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a RememberedResult message from the specified reader or buffer.
@@ -14594,7 +14595,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubjects, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStoredSubjects, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StoredSubjects message from the specified reader or buffer.
@@ -14687,7 +14688,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredTrust, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStoredTrust, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StoredTrust message from the specified reader or buffer.
@@ -14752,7 +14753,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Rotation message from the specified reader or buffer.
@@ -14815,7 +14816,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Revocation message from the specified reader or buffer.
@@ -14902,7 +14903,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes an Invitation message from the specified reader or buffer.
@@ -14990,7 +14991,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubject, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IStoredSubject, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a StoredSubject message from the specified reader or buffer.
@@ -15043,7 +15044,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Rule message from the specified reader or buffer.
@@ -15112,7 +15113,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Token message from the specified reader or buffer.
@@ -15175,7 +15176,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Certificate message from the specified reader or buffer.
@@ -15293,7 +15294,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedCall, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IForwardedCall, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ForwardedCall message from the specified reader or buffer.
@@ -15362,7 +15363,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: mokv.v1.IForwardedAnswer, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a ForwardedAnswer message from the specified reader or buffer.
@@ -15415,7 +15416,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a Trailer message from the specified reader or buffer.
@@ -15472,7 +15473,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a HealthCheckRequest message from the specified reader or buffer.
@@ -15517,7 +15518,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a HealthCheckResponse message from the specified reader or buffer.
@@ -15614,7 +15615,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a ServerReflectionRequest message from the specified reader or buffer.
@@ -15665,7 +15666,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes an ExtensionRequest message from the specified reader or buffer.
@@ -15743,7 +15744,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a ServerReflectionResponse message from the specified reader or buffer.
@@ -15788,7 +15789,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a FileDescriptorResponse message from the specified reader or buffer.
@@ -15839,7 +15840,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes an ExtensionNumberResponse message from the specified reader or buffer.
@@ -15884,7 +15885,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a ListServiceResponse message from the specified reader or buffer.
@@ -15929,7 +15930,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IServiceResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes a ServiceResponse message from the specified reader or buffer.
@@ -15980,7 +15981,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IErrorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                public static encode(message: grpc.reflection.v1.IErrorResponse, writer?: MessageWriter): MessageWriter;
 
                 /**
                  * Decodes an ErrorResponse message from the specified reader or buffer.
@@ -16028,7 +16029,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IEmpty, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: google.protobuf.IEmpty, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an Empty message from the specified reader or buffer.
@@ -16079,7 +16080,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IAny, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: google.protobuf.IAny, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an Any message from the specified reader or buffer.
@@ -16140,7 +16141,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: google.rpc.IStatus, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes a Status message from the specified reader or buffer.
@@ -16197,7 +16198,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IErrorInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static encode(message: google.rpc.IErrorInfo, writer?: MessageWriter): MessageWriter;
 
             /**
              * Decodes an ErrorInfo message from the specified reader or buffer.

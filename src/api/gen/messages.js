@@ -1,4 +1,5 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
+import { MessageWriter } from "../message-writer.ts";
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
 
@@ -104,7 +105,7 @@ export const api = $root.api = (() => {
          */
         RequestId.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -285,7 +286,7 @@ export const api = $root.api = (() => {
          */
         Condition.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -455,7 +456,7 @@ export const api = $root.api = (() => {
          */
         Author.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -709,7 +710,7 @@ export const api = $root.api = (() => {
          */
         Item.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -924,7 +925,7 @@ export const api = $root.api = (() => {
          */
         GetRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1076,7 +1077,7 @@ export const api = $root.api = (() => {
          */
         ListRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1312,7 +1313,7 @@ export const api = $root.api = (() => {
          */
         GetResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1572,7 +1573,7 @@ export const api = $root.api = (() => {
          */
         SetRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1781,7 +1782,7 @@ export const api = $root.api = (() => {
          */
         SetResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1969,7 +1970,7 @@ export const api = $root.api = (() => {
          */
         DeleteRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2145,7 +2146,7 @@ export const api = $root.api = (() => {
          */
         DeleteResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2300,7 +2301,7 @@ export const api = $root.api = (() => {
          */
         Server.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2441,7 +2442,7 @@ export const api = $root.api = (() => {
          */
         GetServersResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = $Writer.create();
+                writer = new MessageWriter();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2608,7 +2609,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyRange.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -2883,7 +2884,7 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3190,7 +3191,7 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3378,7 +3379,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyGroup.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3539,7 +3540,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3691,7 +3692,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3861,7 +3862,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4043,7 +4044,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4210,7 +4211,7 @@ export const mokv = $root.mokv = (() => {
              */
             IncrementRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4412,7 +4413,7 @@ export const mokv = $root.mokv = (() => {
              */
             Compare.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4647,7 +4648,7 @@ export const mokv = $root.mokv = (() => {
              */
             Operation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4870,7 +4871,7 @@ export const mokv = $root.mokv = (() => {
              */
             OperationResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5053,7 +5054,7 @@ export const mokv = $root.mokv = (() => {
              */
             Failure.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5266,7 +5267,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5443,7 +5444,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5578,7 +5579,7 @@ export const mokv = $root.mokv = (() => {
              */
             BatchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5701,7 +5702,7 @@ export const mokv = $root.mokv = (() => {
              */
             BatchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5824,7 +5825,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelineRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5955,7 +5956,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelinedOperation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6081,7 +6082,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelineResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6212,7 +6213,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelinedResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6383,7 +6384,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6553,7 +6554,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportedItem.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6702,7 +6703,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6878,7 +6879,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7064,7 +7065,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7257,7 +7258,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7408,7 +7409,7 @@ export const mokv = $root.mokv = (() => {
              */
             OutcomeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7545,7 +7546,7 @@ export const mokv = $root.mokv = (() => {
              */
             OutcomeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7676,7 +7677,7 @@ export const mokv = $root.mokv = (() => {
              */
             SessionsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7805,7 +7806,7 @@ export const mokv = $root.mokv = (() => {
              */
             SessionsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7969,7 +7970,7 @@ export const mokv = $root.mokv = (() => {
              */
             Session.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8121,7 +8122,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8264,7 +8265,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8395,7 +8396,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8514,7 +8515,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8642,7 +8643,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8776,7 +8777,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8910,7 +8911,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasesRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9036,7 +9037,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasesResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9222,7 +9223,7 @@ export const mokv = $root.mokv = (() => {
              */
             Lease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9371,7 +9372,7 @@ export const mokv = $root.mokv = (() => {
              */
             NewChangesetRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9484,7 +9485,7 @@ export const mokv = $root.mokv = (() => {
              */
             NewChangesetResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9612,7 +9613,7 @@ export const mokv = $root.mokv = (() => {
              */
             VersionsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9766,7 +9767,7 @@ export const mokv = $root.mokv = (() => {
              */
             VersionsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9919,7 +9920,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasedSpans.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10065,7 +10066,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasedSpan.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10237,7 +10238,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevisionAtRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10383,7 +10384,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevisionAtResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10499,7 +10500,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10613,7 +10614,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10780,7 +10781,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10947,7 +10948,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetRetentionRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11078,7 +11079,7 @@ export const mokv = $root.mokv = (() => {
              */
             PurgeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11215,7 +11216,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForgetResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11364,7 +11365,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatusRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11986,7 +11987,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12415,7 +12416,7 @@ export const mokv = $root.mokv = (() => {
              */
             GossipKeys.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12584,7 +12585,7 @@ export const mokv = $root.mokv = (() => {
              */
             MemoryUsage.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12757,7 +12758,7 @@ export const mokv = $root.mokv = (() => {
              */
             MemoryConsumer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12924,7 +12925,7 @@ export const mokv = $root.mokv = (() => {
              */
             CallQueue.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13103,7 +13104,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClientUsage.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13291,7 +13292,7 @@ export const mokv = $root.mokv = (() => {
              */
             Alarm.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13477,7 +13478,7 @@ export const mokv = $root.mokv = (() => {
              */
             BackupStatus.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13651,7 +13652,7 @@ export const mokv = $root.mokv = (() => {
              */
             TlsFiles.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13809,7 +13810,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevocationLists.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13958,7 +13959,7 @@ export const mokv = $root.mokv = (() => {
              */
             AccessRules.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14182,7 +14183,7 @@ export const mokv = $root.mokv = (() => {
              */
             PeerProgress.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14409,7 +14410,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftServer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14585,7 +14586,7 @@ export const mokv = $root.mokv = (() => {
              */
             AddMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14713,7 +14714,7 @@ export const mokv = $root.mokv = (() => {
              */
             AddMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14826,7 +14827,7 @@ export const mokv = $root.mokv = (() => {
              */
             PromoteMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14936,7 +14937,7 @@ export const mokv = $root.mokv = (() => {
              */
             PromoteMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15049,7 +15050,7 @@ export const mokv = $root.mokv = (() => {
              */
             DemoteMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15159,7 +15160,7 @@ export const mokv = $root.mokv = (() => {
              */
             DemoteMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15272,7 +15273,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15382,7 +15383,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15495,7 +15496,7 @@ export const mokv = $root.mokv = (() => {
              */
             TransferLeadershipRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15614,7 +15615,7 @@ export const mokv = $root.mokv = (() => {
              */
             TransferLeadershipResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15724,7 +15725,7 @@ export const mokv = $root.mokv = (() => {
              */
             StepDownRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15828,7 +15829,7 @@ export const mokv = $root.mokv = (() => {
              */
             StepDownResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15959,7 +15960,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClusterEventsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16145,7 +16146,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClusterEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16337,7 +16338,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16562,7 +16563,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatsBucket.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16789,7 +16790,7 @@ export const mokv = $root.mokv = (() => {
              */
             OperationStats.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16947,7 +16948,7 @@ export const mokv = $root.mokv = (() => {
              */
             HashRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17117,7 +17118,7 @@ export const mokv = $root.mokv = (() => {
              */
             HashResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17266,7 +17267,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17395,7 +17396,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17568,7 +17569,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogEntry.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17717,7 +17718,7 @@ export const mokv = $root.mokv = (() => {
              */
             NodeInfoRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17948,7 +17949,7 @@ export const mokv = $root.mokv = (() => {
              */
             NodeInfoResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18185,7 +18186,7 @@ export const mokv = $root.mokv = (() => {
              */
             ConnectedName.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18346,7 +18347,7 @@ export const mokv = $root.mokv = (() => {
              */
             CertificateInfo.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18490,7 +18491,7 @@ export const mokv = $root.mokv = (() => {
              */
             OkToStopRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18648,7 +18649,7 @@ export const mokv = $root.mokv = (() => {
              */
             OkToStopResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18791,7 +18792,7 @@ export const mokv = $root.mokv = (() => {
              */
             SaveSnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18942,7 +18943,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotPart.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19127,7 +19128,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotSummary.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19323,7 +19324,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreSnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19487,7 +19488,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreStart.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19636,7 +19637,7 @@ export const mokv = $root.mokv = (() => {
              */
             BackupSize.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19785,7 +19786,7 @@ export const mokv = $root.mokv = (() => {
              */
             ItemTotals.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19943,7 +19944,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreSnapshotResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20071,7 +20072,7 @@ export const mokv = $root.mokv = (() => {
              */
             CompactRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20184,7 +20185,7 @@ export const mokv = $root.mokv = (() => {
              */
             CompactResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20294,7 +20295,7 @@ export const mokv = $root.mokv = (() => {
              */
             ReloadRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20398,7 +20399,7 @@ export const mokv = $root.mokv = (() => {
              */
             ReloadResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20511,7 +20512,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetLogLevelRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20630,7 +20631,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetLogLevelResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20749,7 +20750,7 @@ export const mokv = $root.mokv = (() => {
              */
             DrainRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20859,7 +20860,7 @@ export const mokv = $root.mokv = (() => {
              */
             DrainResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20963,7 +20964,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoAmIRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21141,7 +21142,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoAmIResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21320,7 +21321,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExplainRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21518,7 +21519,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExplainResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21700,7 +21701,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoCanRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21855,7 +21856,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoCanResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22030,7 +22031,7 @@ export const mokv = $root.mokv = (() => {
              */
             PartialAccess.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22164,7 +22165,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetPolicyRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22313,7 +22314,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetPolicyResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22492,7 +22493,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetPolicyRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22648,7 +22649,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetPolicyResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22773,7 +22774,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetRotationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22950,7 +22951,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationStatus.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23132,7 +23133,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23263,7 +23264,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23459,7 +23460,7 @@ export const mokv = $root.mokv = (() => {
              */
             Subject.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23650,7 +23651,7 @@ export const mokv = $root.mokv = (() => {
              */
             AccessRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23811,7 +23812,7 @@ export const mokv = $root.mokv = (() => {
              */
             Token.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23981,7 +23982,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssuedCertificate.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24109,7 +24110,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListSubjectsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24223,7 +24224,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListSubjectsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24430,7 +24431,7 @@ export const mokv = $root.mokv = (() => {
              */
             ChangeSubjectRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24627,7 +24628,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssueCertificateRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24786,7 +24787,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssueCertificateResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24935,7 +24936,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveSubjectRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25088,7 +25089,7 @@ export const mokv = $root.mokv = (() => {
              */
             SubjectResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25237,7 +25238,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetTokenAuthRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25363,7 +25364,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetTokenAuthResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25503,7 +25504,7 @@ export const mokv = $root.mokv = (() => {
              */
             CreateTokenRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25634,7 +25635,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeTokenRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25772,7 +25773,7 @@ export const mokv = $root.mokv = (() => {
              */
             TokenResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25933,7 +25934,7 @@ export const mokv = $root.mokv = (() => {
              */
             Revocation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26106,7 +26107,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevocationTarget.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26259,7 +26260,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeCertificatesRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26398,7 +26399,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeCertificatesResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26545,7 +26546,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Result.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -26673,7 +26674,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListRevocationsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26787,7 +26788,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListRevocationsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26900,7 +26901,7 @@ export const mokv = $root.mokv = (() => {
              */
             MembersRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27032,7 +27033,7 @@ export const mokv = $root.mokv = (() => {
              */
             MembersResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27221,7 +27222,7 @@ export const mokv = $root.mokv = (() => {
              */
             PoolMember.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27407,7 +27408,7 @@ export const mokv = $root.mokv = (() => {
              */
             RttRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27532,7 +27533,7 @@ export const mokv = $root.mokv = (() => {
              */
             RttResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27642,7 +27643,7 @@ export const mokv = $root.mokv = (() => {
              */
             EventsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27791,7 +27792,7 @@ export const mokv = $root.mokv = (() => {
              */
             PoolEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27935,7 +27936,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28058,7 +28059,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28189,7 +28190,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28323,7 +28324,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForceLeaveRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28439,7 +28440,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForceLeaveResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28543,7 +28544,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeaveRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28647,7 +28648,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeaveResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28769,7 +28770,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeysRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28895,7 +28896,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeysResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29054,7 +29055,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29209,7 +29210,7 @@ export const mokv = $root.mokv = (() => {
              */
             SendEventRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29325,7 +29326,7 @@ export const mokv = $root.mokv = (() => {
              */
             SendEventResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29447,7 +29448,7 @@ export const mokv = $root.mokv = (() => {
              */
             QueryRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29590,7 +29591,7 @@ export const mokv = $root.mokv = (() => {
              */
             QueryAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29775,7 +29776,7 @@ export const mokv = $root.mokv = (() => {
              */
             Invitation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29949,7 +29950,7 @@ export const mokv = $root.mokv = (() => {
              */
             CreateInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30131,7 +30132,7 @@ export const mokv = $root.mokv = (() => {
              */
             InvitationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30280,7 +30281,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListInvitationsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30394,7 +30395,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListInvitationsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30516,7 +30517,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30689,7 +30690,7 @@ export const mokv = $root.mokv = (() => {
              */
             RedeemInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30918,7 +30919,7 @@ export const mokv = $root.mokv = (() => {
              */
             RedeemInvitationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31162,7 +31163,7 @@ export const mokv = $root.mokv = (() => {
              */
             InvitationToken.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31342,7 +31343,7 @@ export const mokv = $root.mokv = (() => {
              */
             Round.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31676,7 +31677,7 @@ export const mokv = $root.mokv = (() => {
              */
             Command.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31933,7 +31934,7 @@ export const mokv = $root.mokv = (() => {
              */
             StateLimits.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32082,7 +32083,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoreCeiling.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32240,7 +32241,7 @@ export const mokv = $root.mokv = (() => {
              */
             RequestKey.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32427,7 +32428,7 @@ export const mokv = $root.mokv = (() => {
              */
             WriteCondition.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32660,7 +32661,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32857,7 +32858,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33015,7 +33016,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33164,7 +33165,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33316,7 +33317,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33539,7 +33540,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnCompare.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33768,7 +33769,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnOperation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33950,7 +33951,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnRange.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34108,7 +34109,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34245,7 +34246,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34364,7 +34365,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34483,7 +34484,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExpireCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34641,7 +34642,7 @@ export const mokv = $root.mokv = (() => {
              */
             StageRestoreCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34856,7 +34857,7 @@ export const mokv = $root.mokv = (() => {
              */
             StagedKey.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35044,7 +35045,7 @@ export const mokv = $root.mokv = (() => {
              */
             StagedLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35244,7 +35245,7 @@ export const mokv = $root.mokv = (() => {
              */
             FinishRestoreCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35441,7 +35442,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetSubjectCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35761,7 +35762,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotRecord.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36011,7 +36012,7 @@ export const mokv = $root.mokv = (() => {
              */
             Kept.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36172,7 +36173,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeptRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36405,7 +36406,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeptVersion.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36801,7 +36802,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotHeader.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37094,7 +37095,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClockEpoch.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37267,7 +37268,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37438,7 +37439,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotClient.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37605,7 +37606,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37909,7 +37910,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedOutcome.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38139,7 +38140,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38318,7 +38319,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedItem.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38483,7 +38484,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedTxn.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38643,7 +38644,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38802,7 +38803,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredSubjects.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -39030,7 +39031,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredTrust.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -39242,7 +39243,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Rotation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39406,7 +39407,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Revocation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39606,7 +39607,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Invitation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39837,7 +39838,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredSubject.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40016,7 +40017,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Rule.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40177,7 +40178,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Token.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40347,7 +40348,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Certificate.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40595,7 +40596,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForwardedCall.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40823,7 +40824,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForwardedAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40975,7 +40976,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Trailer.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41136,7 +41137,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41255,7 +41256,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41475,7 +41476,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServerReflectionRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41633,7 +41634,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ExtensionRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41817,7 +41818,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServerReflectionResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41967,7 +41968,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 FileDescriptorResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42099,7 +42100,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ExtensionNumberResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42242,7 +42243,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ListServiceResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42364,7 +42365,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServiceResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42492,7 +42493,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ErrorResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = $Writer.create();
+                        writer = new MessageWriter();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42635,7 +42636,7 @@ export const google = $root.google = (() => {
              */
             Empty.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -42757,7 +42758,7 @@ export const google = $root.google = (() => {
              */
             Any.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -42913,7 +42914,7 @@ export const google = $root.google = (() => {
              */
             Status.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -43066,7 +43067,7 @@ export const google = $root.google = (() => {
              */
             ErrorInfo.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = $Writer.create();
+                    writer = new MessageWriter();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
