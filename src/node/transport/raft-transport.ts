@@ -58,7 +58,7 @@ export class RaftTransport {
   readonly #options: RaftTransportOptions;
   readonly #listener: RaftListener;
   readonly #limiter = new EventLimiter();
-  readonly #clients = new Map<string, PeerClient>();
+  #clients: { readonly id: ServerId; readonly address: string; readonly client: PeerClient }[] = [];
   /** Response callbacks for the requests that the core has not responded to yet. */
   readonly #routes = new Map<number, Respond>();
   readonly #serving = new Set<Promise<void>>();
@@ -157,8 +157,7 @@ export class RaftTransport {
   /** Closes all connections. No callback is called afterwards. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const client of this.#clients.values()) client.close();
-    this.#clients.clear();
+    for (const { client } of this.#clients.splice(0)) client.close();
     this.#routes.clear();
     this.#listener.close();
     await Promise.all(this.#serving);
@@ -189,13 +188,12 @@ export class RaftTransport {
   }
 
   #clientOf({ to, toAddress }: RaftRequest): PeerClient {
-    const key = clientKey(to, toAddress);
-    const known = this.#clients.get(key);
-    if (known !== undefined) return known;
+    const known = this.#clients.find(({ id, address }) => id === to && address === toAddress);
+    if (known !== undefined) return known.client;
     // Evict idle clients, which cleans up after peers that were removed or have moved.
-    for (const [other, client] of this.#clients) if (client.isIdle) this.#clients.delete(other);
+    this.#clients = this.#clients.filter(({ client }) => !client.isIdle);
     const client = this.#createClient(to, toAddress);
-    this.#clients.set(key, client);
+    this.#clients.push({ id: to, address: toAddress, client });
     return client;
   }
 
@@ -279,10 +277,7 @@ export class RaftTransport {
   #receive(request: RaftRequest, respond: Respond): void {
     if (this.#isClosed || this.#selfProbe.consumeProbe(request)) return;
     this.#routes.set(request.rpcId, respond);
-    const keyPrefix = clientKey(request.from, '');
-    for (const [key, client] of this.#clients) {
-      if (key.startsWith(keyPrefix)) client.resetBackoff();
-    }
+    for (const { id, client } of this.#clients) if (id === request.from) client.resetBackoff();
     this.#options.onMessage(request);
   }
 
@@ -326,8 +321,4 @@ export class RaftTransport {
 /** Whether a peer or the network caused the error, that is, it is a MokvError or a Node.js error with a code. */
 function isConnectionError(error: unknown): boolean {
   return error instanceof MokvError || (error instanceof Error && 'code' in error);
-}
-
-function clientKey(id: ServerId, address: string): string {
-  return `${id} ${address}`;
 }

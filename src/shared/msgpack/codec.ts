@@ -190,19 +190,17 @@ export function struct<F extends Fields>(fields: F): Codec<Struct<F>> {
     },
     read(reader) {
       if (reader.nil()) return zero as Struct<F>;
-      const value = { ...zero };
+      const value: Record<string, unknown> = {};
       const pairs = reader.openMap();
-      let taken = 0;
-      // Fast path: Go peers write the fields in this order, so try it first to avoid looking up field names.
+      const seen: string[] = [];
+      // Fast path: peers write the fields in this order, so try it first to avoid looking up field names.
       for (const { name, codec, key } of inOrder) {
-        if (taken === pairs || !reader.literal(key)) break;
-        value[name] = codec.read(reader);
-        taken += 1;
+        const isNext = seen.length < pairs && reader.literal(key);
+        value[name] = isNext ? codec.read(reader) : codec.zero;
+        if (isNext) seen.push(name);
       }
-      if (taken < pairs) {
-        const seen = new Set(inOrder.slice(0, taken).map(({ name }) => name));
-        readInAnyOrder(reader, { codecs, value, seen, pairs: pairs - taken });
-      }
+      if (seen.length < pairs)
+        readInAnyOrder(reader, { codecs, value, seen: new Set(seen), pairs: pairs - seen.length });
       reader.close();
       return value as Struct<F>;
     },
