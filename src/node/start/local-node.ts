@@ -6,6 +6,7 @@ import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
+import { isLeader } from '../server/grpc/leader-calls.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../server/local-node.ts';
 
 interface LocalNodeDependencies {
@@ -22,81 +23,20 @@ export function createLocalNode(
   changes: ChangeFeed,
   { clientAddressOf, quota, spools, isDiverged }: LocalNodeDependencies,
 ): LocalNode {
-  const isLeader = (): boolean => replica.leader?.id === id;
+  const state = new NodeState(id, replica, isDiverged);
   // A leader whose data has diverged would return wrong results, so it rejects commands while it transfers leadership.
   const submit: LocalNode['submit'] = (command, done, sequence) => {
-    if (isDiverged() && isLeader())
+    if (isDiverged() && isLeader(state))
       done(divergedNodeError(id, { reason: leaderChange }), undefined);
     else replica.propose(command, done, sequence);
   };
-  return {
-    id,
+  const members: Omit<LocalNode, keyof NodeState> = {
     pacer: replica.pacer,
     quota,
     spools,
     memory: replica.memory,
     views: replica.views,
     clientAddressOf,
-    get isDiverged() {
-      return isDiverged();
-    },
-    get hasStore() {
-      return replica.hasStore;
-    },
-    get clusterId() {
-      return replica.clusterId;
-    },
-    get leader() {
-      return replica.leader;
-    },
-    get term() {
-      return replica.term;
-    },
-    get electionTimeoutMs() {
-      return replica.settings.electionTimeoutMs;
-    },
-    get revision() {
-      return replica.summary.revision;
-    },
-    get timeMs() {
-      return replica.timeMs;
-    },
-    get aheadMs() {
-      return replica.aheadMs;
-    },
-    get freshness() {
-      return replica.freshness;
-    },
-    get isTooSlowForReads() {
-      return replica.isTooSlowForReads || (isDiverged() && !isLeader());
-    },
-    get barrierTimeMs() {
-      return replica.barrierTimeMs;
-    },
-    get lastBatchMs() {
-      return replica.summary.timeMs;
-    },
-    get leaseClockMs() {
-      return replica.summary.leaseClockMs;
-    },
-    get elapsedMs() {
-      return replica.elapsedMs;
-    },
-    get clusterVersion() {
-      return replica.summary.clusterVersion;
-    },
-    get storeBytes() {
-      return replica.summary.bytes;
-    },
-    get subjects() {
-      return replica.summary.subjects;
-    },
-    get retention() {
-      return replica.store.retention;
-    },
-    get history() {
-      return replica.summary.history;
-    },
     propose: (command) => fromCallback((done) => submit(command, done)),
     submit,
     readBarrier: () => fromCallback((done) => replica.readBarrier(done)),
@@ -115,6 +55,100 @@ export function createLocalNode(
     sessions: () => replica.store.sessions(),
     status: () => statusOf(replica),
   };
+  return Object.assign(state, members);
+}
+
+/** The node's current state, which every call reads. V8 inlines the getters of a class, but not of an object literal. */
+class NodeState {
+  readonly id: string;
+  readonly #replica: Replica;
+  readonly #isDiverged: () => boolean;
+
+  constructor(id: string, replica: Replica, isDiverged: () => boolean) {
+    this.id = id;
+    this.#replica = replica;
+    this.#isDiverged = isDiverged;
+  }
+
+  get isDiverged(): boolean {
+    return this.#isDiverged();
+  }
+
+  get hasStore(): boolean {
+    return this.#replica.hasStore;
+  }
+
+  get clusterId(): string | undefined {
+    return this.#replica.clusterId;
+  }
+
+  get leader(): LocalNode['leader'] {
+    return this.#replica.leader;
+  }
+
+  get term(): number {
+    return this.#replica.term;
+  }
+
+  get electionTimeoutMs(): number {
+    return this.#replica.settings.electionTimeoutMs;
+  }
+
+  get revision(): number {
+    return this.#replica.summary.revision;
+  }
+
+  get timeMs(): number {
+    return this.#replica.timeMs;
+  }
+
+  get aheadMs(): number {
+    return this.#replica.aheadMs;
+  }
+
+  get freshness(): LocalNode['freshness'] {
+    return this.#replica.freshness;
+  }
+
+  get isTooSlowForReads(): boolean {
+    return this.#replica.isTooSlowForReads || (this.#isDiverged() && !isLeader(this));
+  }
+
+  get barrierTimeMs(): number {
+    return this.#replica.barrierTimeMs;
+  }
+
+  get lastBatchMs(): number {
+    return this.#replica.summary.timeMs;
+  }
+
+  get leaseClockMs(): number {
+    return this.#replica.summary.leaseClockMs;
+  }
+
+  get elapsedMs(): number {
+    return this.#replica.elapsedMs;
+  }
+
+  get clusterVersion(): number {
+    return this.#replica.summary.clusterVersion;
+  }
+
+  get storeBytes(): number {
+    return this.#replica.summary.bytes;
+  }
+
+  get subjects(): LocalNode['subjects'] {
+    return this.#replica.summary.subjects;
+  }
+
+  get retention(): LocalNode['retention'] {
+    return this.#replica.store.retention;
+  }
+
+  get history(): LocalNode['history'] {
+    return this.#replica.summary.history;
+  }
 }
 
 function statusOf(replica: Replica): NodeStatus {
