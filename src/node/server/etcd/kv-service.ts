@@ -7,11 +7,13 @@ import type {
   TransactionOperation,
 } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
+import { pacing } from '../../pacer/pacer.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { throwResponseLost } from '../memory/call-memory.ts';
+import { commandFor } from '../store/sessions.ts';
 import { onlyKeyOf } from '../store/store-reads.ts';
 import { expectEtcdOutcome } from './errors.ts';
 import { toKeyValue } from './key-values.ts';
@@ -39,7 +41,11 @@ export const kvMethods = {
     ...etcdMethod('/etcdserverpb.KV/RangeStream', pb.RangeRequest, pb.RangeStreamResponse),
     responseStream: true,
   },
-  put: etcdMethod('/etcdserverpb.KV/Put', pb.PutRequest, pb.PutResponse),
+  put: {
+    ...etcdMethod('/etcdserverpb.KV/Put', pb.PutRequest, pb.PutResponse),
+    // A Put has no repeated fields, so only a large value makes it expensive.
+    isHeavy: (request: Buffer): boolean => request.length > pacing.smallBytesMax,
+  },
   deleteRange: etcdMethod(
     '/etcdserverpb.KV/DeleteRange',
     pb.DeleteRangeRequest,
@@ -83,7 +89,15 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       onLeader: true,
       relay,
       ...usesKeys('set'),
-      handle: (requestPut, call) => respond(context, call, { requestPut }, toSetWrite(requestPut)),
+      handle: (requestPut, call) => {
+        const set = toSetWrite(requestPut);
+        if (set.returnPrevious || !member.isReady)
+          return respond(context, call, { requestPut }, set);
+        // The response is only a header, so it needs neither a memory reservation nor time slices.
+        return store.write(call, commandFor(call.user, undefined, set)).then((outcome) => ({
+          header: member.header(expectEtcdOutcome(outcome, 'set').revision),
+        }));
+      },
     }),
     unary({
       method: kvMethods.deleteRange,
@@ -192,7 +206,8 @@ async function execute(
   const query = toQuery(operation);
   if (query === undefined) {
     invariant(operation.type !== 'range', 'a range must be executed as a query');
-    return expectEtcdOutcome(await store.write(call, operation), operation.type);
+    const outcome = await store.write(call, commandFor(call.user, undefined, operation));
+    return expectEtcdOutcome(outcome, operation.type);
   }
   const revisions = operationsOf(query).flatMap((each) =>
     each.type === 'range' ? each.revision : [],
