@@ -53,7 +53,7 @@ export function keyAccessesOf(
 ): KeyAccess[] {
   switch (operation.type) {
     case 'get':
-      return [{ ...readAccessOf('get', operation.key), result }];
+      return [readAccessOf('get', operation.key, result)];
     case 'range':
       return [rangeAccessOf(operation)];
     case 'txn':
@@ -66,8 +66,12 @@ export function keyAccessesOf(
   }
 }
 
-export function readAccessOf(operation: string, keys: ByteString | NamedRange): KeyAccess {
-  return { operation, keys, writes: false, reads: true };
+export function readAccessOf(
+  operation: string,
+  keys: ByteString | NamedRange,
+  result?: KeyAccess['result'],
+): KeyAccess {
+  return { operation, keys, writes: false, reads: true, result };
 }
 
 /** Reading the range of a single key counts as a get of that key. */

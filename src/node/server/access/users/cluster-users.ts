@@ -93,6 +93,7 @@ export class ClusterUsers {
   check(user: string): void {
     const { policy: file } = this.#files;
     if (file.isInFile(user)) {
+      if (this.#node.subjects.byName.size === 0) return;
       if (this.has(user)) this.#checkFreshness();
       if (!this.policy.mayBeStaleFor(user) || file.hasGrant(user)) return;
     }

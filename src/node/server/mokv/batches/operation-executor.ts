@@ -107,17 +107,15 @@ export class OperationExecutor {
     for (const [position, message] of operations.entries()) {
       try {
         const operation = toBatchOperation(this.#caller.user, message);
+        if (operation.type !== 'get') {
+          this.#write(new PendingWrite(operation, position, submission));
+          continue;
+        }
         // Validate first, so that a rejected operation never blocks others.
         store.admit(this.#caller, operation);
         const request = message.get ?? {};
-        if (operation.type !== 'get')
-          this.#write(new PendingWrite(operation, position, submission));
-        else
-          this.#get(
-            { position, key: operation.key, request },
-            isPlainRead(request) ? sharedGets() : undefined,
-            respond,
-          );
+        const group = isPlainRead(request) ? sharedGets() : undefined;
+        this.#get({ position, key: operation.key, request }, group, respond);
       } catch (error) {
         respond(position, this.#failed(error));
       }
@@ -126,7 +124,11 @@ export class OperationExecutor {
   }
 
   #write(write: PendingWrite): void {
-    const begin = (): void => this.#context.store.begin(this.#caller, write.command, write, this);
+    const { store } = this.#context;
+    // `begin` validates the write too, which is early enough for a set that has nothing to wait for.
+    if (write.command.type !== 'set' || !this.#order.isEmpty)
+      store.admit(this.#caller, write.command);
+    const begin = (): void => store.begin(this.#caller, write.command, write, this);
     const before = this.#writeOrder.add(write);
     if (before === undefined) begin();
     else void before.then(begin);

@@ -33,6 +33,8 @@ interface OrderEntry {
 export class PendingWrite implements WriteListener {
   readonly command: KeyCommand;
   orderEntry: OrderEntry | undefined;
+  /** The next write in the queue of `WriteOrder`. */
+  next: PendingWrite | undefined;
   readonly #position: number;
   readonly #submission: Submission;
   #done: Result | undefined;
@@ -72,8 +74,9 @@ export class PendingWrite implements WriteListener {
  */
 export class WriteOrder {
   readonly #keys: KeyOrder;
-  /** Pending writes, oldest first. This queue is a fast path, used only while the per-key index (`#keys`) is empty. */
-  readonly #queue: PendingWrite[] = [];
+  /** The ends of a queue of pending writes. It is a fast path, used only while the per-key index (`#keys`) is empty. */
+  #oldest: PendingWrite | undefined;
+  #newest: PendingWrite | undefined;
 
   constructor(keys: KeyOrder) {
     this.#keys = keys;
@@ -82,7 +85,9 @@ export class WriteOrder {
   /** Adds a write. Returns a promise if it must wait for earlier reads. */
   add(write: PendingWrite): Promise<void> | undefined {
     if (!this.#keys.isEmpty) return this.#index(write);
-    this.#queue.push(write);
+    if (this.#newest === undefined) this.#oldest = write;
+    else this.#newest.next = write;
+    this.#newest = write;
     return undefined;
   }
 
@@ -91,17 +96,23 @@ export class WriteOrder {
    * can find earlier writes to its keys.
    */
   indexAll(): void {
-    if (this.#queue.length === 0) return;
-    for (const write of this.#queue.splice(0)) void this.#index(write);
+    while (this.#oldest !== undefined) void this.#index(this.#dequeue(this.#oldest));
   }
 
   /** Delivers the result once earlier writes to the same keys have finished. */
   settle(write: PendingWrite, result: Result): void {
-    if (this.#queue[0] === write) this.#queue.shift();
+    if (this.#oldest === write) this.#dequeue(write);
     else this.indexAll();
     const earlier = write.orderEntry?.earlier;
     if (earlier === undefined) this.#respond(write, result);
     else void earlier.then(() => this.#respond(write, result));
+  }
+
+  #dequeue(oldest: PendingWrite): PendingWrite {
+    this.#oldest = oldest.next;
+    if (oldest.next === undefined) this.#newest = undefined;
+    oldest.next = undefined;
+    return oldest;
   }
 
   #index(write: PendingWrite): Promise<void> | undefined {
