@@ -38,13 +38,12 @@ export function encodeCall(
 export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
-  const validity = call.certificateValidFrom && {
-    valid_from: call.certificateValidFrom,
-    valid_to: call.certificateValidTo,
-  };
+  const { certificateValidFrom: valid_from, certificateValidTo: valid_to } = call;
   const auth = {
-    ...(fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256, ...validity } }),
-    ...(call.tokenId && { token: { id: call.tokenId, hash: call.tokenHash } }),
+    sslPeerCertificate: fingerprint256
+      ? { serialNumber, fingerprint256, valid_from, valid_to }
+      : undefined,
+    token: call.tokenId ? { id: call.tokenId, hash: call.tokenHash } : undefined,
   };
   return {
     isCancelled,

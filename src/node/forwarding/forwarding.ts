@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorFromCallStatus } from '../../api/error-status.ts';
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
@@ -32,7 +33,6 @@ type ForwardingResult = Awaited<ReturnType<LeaderCalls['execute']>>;
 
 /** A call awaiting a response from a specific leader. */
 interface Attempt {
-  readonly call: ForwardedCall;
   readonly leaderId: string;
   end(ending: ForwardingResult): void;
 }
@@ -54,7 +54,7 @@ export class Forwarding implements LeaderCalls {
   readonly #slots: UserSemaphore;
   #localCalls: ForwardedCalls | undefined;
   readonly #connections: LeaderConnections;
-  readonly #attempts = new Set<Attempt>();
+  readonly #attempts = new ChurningMap<ForwardedCall, Attempt>();
   #pause: Promise<void> | undefined;
   #isClosed = false;
 
@@ -111,8 +111,8 @@ export class Forwarding implements LeaderCalls {
     const leaderId = this.#options.node.leader?.id;
     if (leaderId === undefined) return;
     this.#connections.cancelDialsExcept(leaderId);
-    for (const attempt of this.#attempts) {
-      if (attempt.leaderId === leaderId || safetyOf(attempt.call) === 'never') continue;
+    for (const [call, attempt] of this.#attempts) {
+      if (attempt.leaderId === leaderId || safetyOf(call) === 'never') continue;
       attempt.end(leaderLostFailure(attempt.leaderId, 'it is no longer the leader'));
     }
   }
@@ -161,13 +161,12 @@ export class Forwarding implements LeaderCalls {
     const { leader } = this.#options.node;
     if (leader === undefined) return toFailureResult(notLeaderError(undefined));
     const { promise, resolve, reject } = Promise.withResolvers<ForwardingResult>();
-    const attempt = { call, leaderId: leader.id, end: resolve };
-    this.#attempts.add(attempt);
+    this.#attempts.set(call, { leaderId: leader.id, end: resolve });
     this.#send(leader, call).then(resolve, reject);
     try {
       return await promise;
     } finally {
-      this.#attempts.delete(attempt);
+      this.#attempts.delete(call);
     }
   }
 

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { leaderChange, leaderLost } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { onRetired } from '../runtime/retired-connection.ts';
@@ -39,7 +40,7 @@ type ResolveCall = (ending: LeaderCallResult) => void;
 /** A connection for forwarding calls to a peer. It does not reconnect once closed. */
 export class LeaderConnection {
   readonly #options: LeaderConnectionOptions;
-  readonly #open = new Map<number, ResolveCall>();
+  readonly #open = new ChurningMap<number, ResolveCall>();
   readonly #dialAbort = new AbortController();
   readonly #dialed: Promise<'open' | 'refused' | LeaderCallResult>;
   #messages: MessageSocket | undefined;
@@ -101,8 +102,10 @@ export class LeaderConnection {
     this.#isClosed = true;
     this.#dialAbort.abort();
     this.#socket?.destroy();
-    for (const end of this.#open.values()) end(leaderLostFailure(this.#options.peer, reason));
-    this.#open.clear();
+    for (const [id, end] of this.#open) {
+      this.#open.delete(id);
+      end(leaderLostFailure(this.#options.peer, reason));
+    }
   }
 
   async #dial(): Promise<'open' | 'refused' | LeaderCallResult> {

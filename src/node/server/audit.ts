@@ -12,11 +12,11 @@ export interface AuditedCaller {
   readonly peer: string;
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
-    readonly token?: { readonly id: string; readonly hash: string };
-    readonly sslPeerCertificate?: Pick<PeerCertificate, 'serialNumber' | 'fingerprint256'> & {
-      readonly valid_from?: string;
-      readonly valid_to?: string;
-    };
+    readonly token?: { readonly id: string; readonly hash: string } | undefined;
+    /** The validity dates are empty if an older node forwarded the call. */
+    readonly sslPeerCertificate?:
+      | Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'>
+      | undefined;
   };
 }
 

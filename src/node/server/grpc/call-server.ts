@@ -384,10 +384,9 @@ const unitMs: Readonly<Record<string, number>> = {
  */
 export function parseGrpcTimeout(header: string | undefined): number {
   if (header === undefined) return Number.POSITIVE_INFINITY;
-  const [, count, unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(header) ?? [];
-  const ms = unitMs[unit];
-  if (count === undefined || ms === undefined) {
+  const ms = unitMs[header.slice(-1)];
+  if (ms === undefined || !/^\d{1,8}.$/.test(header)) {
     throw new MokvError('INTERNAL', 'invalid grpc-timeout: expected up to 8 digits and a unit');
   }
-  return Number(count) * ms;
+  return Number.parseInt(header, 10) * ms;
 }

@@ -307,10 +307,25 @@ function forwardAfter<Request, Response>(
 
 function forward<Request, Response>(
   rpc: ServedUnary<Request, Response>,
-  exchange: Omit<ForwardedExchange, 'relay' | 'retrySafety'>,
+  {
+    context,
+    call,
+    message,
+    isTooSlowForReads = false,
+    mayBeApplied = false,
+  }: Omit<ForwardedExchange, 'relay' | 'retrySafety'>,
 ): Promise<boolean> {
-  const retrySafety = (): RetrySafety => retrySafetyOf(rpc, exchange.message);
-  return tryToForward({ relay: rpc.relay, retrySafety, ...exchange });
+  const retrySafety = (): RetrySafety => retrySafetyOf(rpc, message);
+  const { relay } = rpc;
+  return tryToForward({
+    relay,
+    retrySafety,
+    context,
+    call,
+    message,
+    isTooSlowForReads,
+    mayBeApplied,
+  });
 }
 
 function retrySafetyOf<Request, Response>(

@@ -22,6 +22,19 @@ interface WaitQueue {
   readonly idleTimer: NodeJS.Timeout;
 }
 
+/** A class, because V8 builds an object literal with a computed key several times more slowly. */
+class Slot implements Disposable {
+  readonly #release: () => void;
+
+  constructor(release: () => void) {
+    this.#release = release;
+  }
+
+  [Symbol.dispose](): void {
+    this.#release();
+  }
+}
+
 /** Limits the concurrent calls of one kind, for each user and in total. */
 export class UserSemaphore {
   readonly #options: UserSemaphoreOptions;
@@ -66,7 +79,7 @@ export class UserSemaphore {
     }
     this.#taken.set(user, taken + 1);
     this.#total += 1;
-    return { [Symbol.dispose]: () => this.#release(user) };
+    return new Slot(() => this.#release(user));
   }
 
   /**
