@@ -6,7 +6,9 @@ export function issuerOf(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
 ): X509Certificate | undefined {
-  return lastToExpire(authorities.filter((one) => hasSigned(one, certificate)));
+  return lastToExpire(
+    authorities.filter((one) => certificate.checkIssued(one) && hasSigned(one, certificate)),
+  );
 }
 
 /**
@@ -15,11 +17,10 @@ export function issuerOf(
  */
 const signatureCache = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
 
-function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
+/** Checks only the signature, not the issuer name or key usage. */
+export function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
   const known = signatureCache.get(authority) ?? new WeakMap<X509Certificate, boolean>();
-  const verdict =
-    known.get(certificate) ??
-    (certificate.checkIssued(authority) && certificate.verify(authority.publicKey));
+  const verdict = known.get(certificate) ?? certificate.verify(authority.publicKey);
   signatureCache.set(authority, known.set(certificate, verdict));
   return verdict;
 }

@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { issued } from '../../../test/support/issued-certificate.ts';
@@ -167,8 +168,43 @@ it('closes a client connection when its intermediate CA expires', async () => {
   const bob = await issued('bob', office);
   await writeFile(join(home, 'ca.pem'), ca.certificatePem + company.pem);
   const log = new CapturedLog();
+  const url = await serve(log);
+  const identity = { cert: bob.pem + office.pem, key: bob.keyPem, rejectUnauthorized: false };
+  const session = connect(url, identity);
+  await once(session, 'remoteSettings');
+  vi.setSystemTime(inDays(1));
+  vi.advanceTimersByTime(10_000);
+  session.destroy();
+  expect(log.lines.map(({ facts }) => facts.reason)).toContainEqual(
+    expect.stringContaining('"office" expires'),
+  );
+});
+
+it.each([
+  ['its CA if the certificate file has no chain', false, ['CN=n1', 'CN=company']],
+  ['only the chain in the certificate file', true, ['CN=n1', 'CN=office']],
+])('sends %s', async (_, hasChain, expected) => {
+  const company = await issued('company');
+  const office = hasChain ? await issued('office', company, { isCa: true }) : undefined;
+  const { pem, keyPem } = await issued('n1', office ?? company);
+  await install('server', { certificatePem: pem + (office?.pem ?? ''), keyPem });
+  await writeFile(join(home, 'ca.pem'), company.pem);
+  const bob = await issued('bob', company);
+  const identity = { cert: bob.pem, key: bob.keyPem, rejectUnauthorized: false };
+  const session = connect(await serve(new CapturedLog()), identity);
+  const [, socket] = (await once(session, 'connect')) as [unknown, TLSSocket];
+  const subjects: string[] = [];
+  for (let one = socket.getPeerX509Certificate(); one; one = one.issuerCertificate)
+    subjects.push(one.subject);
+  session.destroy();
+  expect(subjects).toEqual(expected);
+});
+
+/** Serves clients with the installed certificates, and returns the URL. */
+async function serve(log: CapturedLog): Promise<string> {
   const { server } = await follow(log);
-  await using parts = await TestServer.start({ policy: 'p, bob, *, consume\n' });
+  const parts = await TestServer.start({ policy: 'p, bob, *, consume\n' });
+  shutdown.add(() => parts[Symbol.asyncDispose]());
   const { accept } = startTlsGrpcServer(
     {
       rpcs: [],
@@ -189,13 +225,5 @@ it('closes a client connection when its intermediate CA expires', async () => {
     tls: accept,
   });
   shutdown.add(() => listener.close());
-  const identity = { cert: bob.pem + office.pem, key: bob.keyPem, rejectUnauthorized: false };
-  const session = connect(`https://127.0.0.1:${listener.port}`, identity);
-  await once(session, 'remoteSettings');
-  vi.setSystemTime(inDays(1));
-  vi.advanceTimersByTime(10_000);
-  session.destroy();
-  expect(log.lines.map(({ facts }) => facts.reason)).toContainEqual(
-    expect.stringContaining('"office" expires'),
-  );
-});
+  return `https://127.0.0.1:${listener.port}`;
+}

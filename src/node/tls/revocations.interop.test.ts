@@ -59,7 +59,8 @@ async function revoke(name: string): Promise<void> {
 
 it('closes and rejects connections whose CA is revoked', async () => {
   const sockets = [await dial(), await dial()];
-  for (const socket of sockets) expect(revocations.checkConnection(socket)).toBeUndefined();
+  const shared = await authority.certificate('alice');
+  for (const socket of sockets) expect(revocations.checkConnection(socket, shared)).toBeUndefined();
   await revoke('office');
   await revocations.load();
   for (const socket of sockets) await closeOf(socket);
@@ -67,6 +68,7 @@ it('closes and rejects connections whose CA is revoked', async () => {
   expect(closed).toEqual([[reason, 2]]);
   const late = await dial();
   expect(revocations.checkConnection(late)).toBe(reason);
+  expect(revocations.checkConnection(late, shared)).toBe(reason);
   late.destroy();
 });
 

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { isSameAuthority } from '../../pki/certificate-chain.ts';
+import { hasSigned, isSameAuthority } from '../../pki/certificate-chain.ts';
 import { isRevokedBy, type RevocationList, readRevocationFile } from '../../pki/revocation-list.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { lacksRoot } from '../../shared/net/ca-bundle.ts';
@@ -162,10 +162,13 @@ export class Revocations {
 
   /**
    * Checks a TLS-verified connection against the CRLs, and returns the reason if it must be rejected. An accepted
-   * connection is tracked, and closed if its certificate is later revoked.
+   * connection is tracked, and closed if its certificate is later revoked. Connections that pass the same
+   * `certificate` object share one signature verification, but each is checked against the active CRLs.
    */
-  checkConnection(socket: TLSSocket): string | undefined {
-    const certificate = socket.getPeerX509Certificate();
+  checkConnection(
+    socket: TLSSocket,
+    certificate: X509Certificate | undefined = socket.getPeerX509Certificate(),
+  ): string | undefined {
     if (certificate === undefined) return 'no certificate was presented';
     const chain = this.#buildChain(certificate, this.#authorities);
     if (typeof chain === 'string') return chain;
@@ -182,7 +185,7 @@ export class Revocations {
     if (this.#isRevoked(certificate)) return revokedMessage(certificate);
     let refusal = `cannot check revocation of ${nameOf(certificate)}: its issuer is not in this node's CA files`;
     for (const issuer of authorities) {
-      if (issuer.subject !== certificate.issuer || !certificate.verify(issuer.publicKey)) continue;
+      if (issuer.subject !== certificate.issuer || !hasSigned(issuer, certificate)) continue;
       if (issuer.checkIssued(issuer) || lacksRoot(issuer, this.#authorities)) return [certificate];
       const others = authorities.filter((other) => other !== issuer);
       const above = this.#buildChain(issuer, others);
