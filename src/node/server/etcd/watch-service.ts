@@ -3,6 +3,7 @@ import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
+import { PacedTicker } from '../../pacer/paced-ticker.ts';
 import { checkNotDiverged, invalid } from '../errors.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -36,11 +37,13 @@ export const watchMethod = {
 
 /** Implements etcdserverpb.Watch. */
 export function watchRpc(context: EtcdContext): Rpc {
+  const ticker = new PacedTicker(context.node.pacer, limits.tickMs);
   return bidiStream({
     method: watchMethod,
     endlessAs: 'watch',
     ...usesKeys('watch'),
-    handle: (requests, stream, call) => new WatchStream(context, call, stream).run(requests),
+    handle: (requests, stream, call) =>
+      new WatchStream(context, call, stream).run(requests, ticker),
   });
 }
 
@@ -77,16 +80,15 @@ class WatchStream {
   }
 
   /** Resolves when the client cancels, or has half-closed the stream and has no watches left. */
-  async run(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
+  async run(requests: AsyncIterable<pb.WatchRequest>, ticker: PacedTicker): Promise<void> {
     this.#context.member.checkLeader(this.#call);
-    const timer = setInterval(() => this.#tick(), limits.tickMs).unref();
+    using _ticks = ticker.add(() => this.#tick());
     this.#stream.beforeTerminate(() => this.#sendFinalProgress());
     this.#serve(requests).catch(this.#ended.reject);
     try {
       await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
     } finally {
       this.#isEnded = true;
-      clearInterval(timer);
       for (const open of this.#open.values()) this.#close(open);
     }
   }
