@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { Replica } from '../replica/replica.ts';
-import { Interval } from '../runtime/interval.ts';
+import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 
@@ -26,7 +26,6 @@ export interface DuplicateOptions {
  */
 export function watchForDuplicate(options: DuplicateOptions): () => void {
   const { replica, transport, log } = options;
-  let isProbing = false;
   let loggedAddress: string | undefined;
   const probe = async (): Promise<void> => {
     const { addressToProbe: address } = replica.status();
@@ -45,13 +44,7 @@ export function watchForDuplicate(options: DuplicateOptions): () => void {
     );
     loggedAddress = address;
   };
-  const probeIfIdle = (): void => {
-    if (isProbing) return;
-    isProbing = true;
-    void probe().finally(() => {
-      isProbing = false;
-    });
-  };
+  const probeIfIdle = withoutOverlap(probe);
   probeIfIdle();
   const timer = new Interval(probeIfIdle, limits.pollMs);
   return () => timer.close();

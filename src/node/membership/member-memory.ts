@@ -107,11 +107,12 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
    */
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
+  let ownTag = encodeMemoryTag(config, quota.own);
   const advertise = (): void => {
-    const before = encodeMemoryTag(config, quota.own);
     quota.own = computeMemberBudget(id, replica.memory, config.memory);
     const tag = encodeMemoryTag(config, quota.own);
-    if (tag !== before) gossip.setTag(gossipTags.memory, tag);
+    if (tag !== ownTag) gossip.setTag(gossipTags.memory, tag);
+    ownTag = tag;
   };
   const learn = (members: readonly string[], clusterId: string | undefined): void => {
     const peers = pool.members().filter((one) => !isInOtherCluster(one, clusterId));

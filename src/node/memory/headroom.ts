@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Interval } from '../runtime/interval.ts';
 import { usedBytes } from './garbage-collector.ts';
+import { IdleGate } from './idle-gate.ts';
 import type { MemoryPool } from './pool.ts';
 import { trimAllocator } from './trim-allocator.ts';
 
@@ -38,8 +39,11 @@ export function monitorHeadroom(
   if (!existsSync(statusFile)) return () => undefined;
   let leastSlackBytes = 0;
   const slackOf = (bytes: number): number => bytes - usedBytes().all;
+  const gate = new IdleGate();
+  let bytes = 0;
   const poll = (): void => {
-    let bytes = readResidentBytes() ?? 0;
+    if (bytes <= limits.trimShare * limitBytes && gate.maySkip()) return;
+    bytes = readResidentBytes() ?? 0;
     if (bytes <= limits.trimShare * limitBytes) leastSlackBytes = 0;
     else {
       leastSlackBytes = Math.min(leastSlackBytes, slackOf(bytes));

@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { alignedMs } from '../runtime/interval.ts';
+import { Interval } from '../runtime/interval.ts';
 import type { MemoryBudget } from './budget.ts';
 import {
   GarbageCollector,
@@ -7,6 +7,7 @@ import {
   type UsedBytes,
   usedBytes,
 } from './garbage-collector.ts';
+import { IdleGate } from './idle-gate.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -74,20 +75,23 @@ export function limitHeapGrowth(budget: MemoryBudget): void {
   const collector = new GarbageCollector();
   const pollBytes = Math.min(limits.pollShare * budget.garbageBytes, limits.pollBytesMax);
   let activeFlags = '';
-  const poll = (waitedMs: number, bytesBefore: number): void => {
+  let waitMs: number = limits.pollMsMin;
+  let bytesBefore = 0;
+  const gate = new IdleGate();
+  const poll = (): void => {
+    if (waitMs === limits.pollMsMax && gate.maySkip()) return;
     const used = usedBytes();
     const wanted = growthFlags(used, budget);
     if (wanted !== activeFlags) setFlagsFromString(wanted);
     activeFlags = wanted;
     collectIfDue(collector, used, budget);
     const factor = Math.min(pollBytes / Math.abs(used.all - bytesBefore), 2);
-    const waitMs = Math.min(
-      Math.max(Math.round(factor * waitedMs), limits.pollMsMin),
-      limits.pollMsMax,
-    );
-    setTimeout(poll, alignedMs(waitMs), waitMs, used.all).unref();
+    waitMs = Math.min(Math.max(Math.round(factor * waitMs), limits.pollMsMin), limits.pollMsMax);
+    bytesBefore = used.all;
+    timer.setPeriod(waitMs);
   };
-  poll(limits.pollMsMin, 0);
+  const timer = new Interval(poll, waitMs).unref();
+  poll();
 }
 
 /**

@@ -1,5 +1,5 @@
 import { createHistogram, performance } from 'node:perf_hooks';
-import { alignedMs } from '../runtime/interval.ts';
+import { Interval } from '../runtime/interval.ts';
 import type { MetricFamily } from './metric-families.ts';
 
 const limits = {
@@ -21,24 +21,18 @@ export class LoopDelay {
    * interval (`busyMs`).
    */
   readonly #sinceScrape = createHistogram();
-  /** The real timer functions, captured up front because tests that embed a node may install fake timers later. */
-  readonly #clock = { setTimeout, clearTimeout };
   #longestMs = 0;
   #busySamples = 0;
   #activeMs = performance.eventLoopUtilization().active;
-  #dueAt = 0;
-  #timer = this.#sampleIn(limits.idleMs);
+  readonly #timer = new Interval((lateMs) => this.#sample(lateMs), limits.idleMs).unref();
 
   /**
    * Records a client call and shortens the sampling interval, because event loop delays matter most while clients are
    * active.
    */
   noteCall(): void {
-    const wasIdle = this.#busySamples === 0;
     this.#busySamples = limits.lingerMs / limits.busyMs;
-    if (!wasIdle || this.#dueAt - performance.now() <= limits.busyMs) return;
-    this.#clock.clearTimeout(this.#timer);
-    this.#timer = this.#sampleIn(limits.busyMs);
+    this.#timer.setPeriod(limits.busyMs);
   }
 
   /** Returns the longest event loop delay in microseconds since this method was last called. */
@@ -64,23 +58,14 @@ export class LoopDelay {
   }
 
   close(): void {
-    this.#clock.clearTimeout(this.#timer);
-    // Prevents a late `noteCall` from restarting the timer.
-    this.#dueAt = 0;
+    this.#timer.close();
   }
 
   get #intervalMs(): number {
     return this.#busySamples > 0 ? limits.busyMs : limits.idleMs;
   }
 
-  #sampleIn(ms: number): NodeJS.Timeout {
-    const delayMs = alignedMs(ms);
-    this.#dueAt = performance.now() + delayMs;
-    return this.#clock.setTimeout(() => this.#sample(), delayMs).unref();
-  }
-
-  #sample(): void {
-    const lateMs = Math.max(0, performance.now() - this.#dueAt);
+  #sample(lateMs: number): void {
     this.#longestMs = Math.max(this.#longestMs, lateMs);
     this.#sinceScrape.record(Math.round((limits.busyMs + lateMs) * 1000));
     const { active } = performance.eventLoopUtilization();
@@ -90,7 +75,7 @@ export class LoopDelay {
       this.#busySamples - 1,
       hasWorked ? limits.idleMs / limits.busyMs : 0,
     );
-    this.#timer = this.#sampleIn(this.#intervalMs);
+    this.#timer.setPeriod(this.#intervalMs);
   }
 }
 

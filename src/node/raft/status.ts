@@ -14,14 +14,18 @@ import { hasSlowDisk } from './yield-leadership.ts';
 export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
   const { role, persistence, log, membership } = state;
   const peers = role.type === 'leader' ? [...role.peers.values()] : [];
+  const { lagMs, isCurrent, isStale } = computeFreshness(state, now);
+  const { writingMs, lastWriteMs } = persistence.writeTimes(now);
   return {
     role: role.type,
     term: persistence.term,
     leader: knownLeader(state),
     leaderContactMs: leaderContactMs(state, now),
     electionTimeoutMs: state.settings.electionTimeoutMs,
-    ...computeFreshness(state, now),
-    disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
+    lagMs,
+    isCurrent,
+    isStale,
+    disk: { writingMs, lastWriteMs, isSlow: hasSlowDisk(state) },
     paceMs: state.paceMs,
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
     isTransferring: role.type === 'leader' && role.transfer !== undefined,

@@ -12,7 +12,7 @@ import {
   SecondClusterGuard,
 } from '../membership/join-checks/second-cluster.ts';
 import type { JoinProblem } from '../membership/join-checks/seed-problems.ts';
-import { Interval } from '../runtime/interval.ts';
+import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import type { Peer } from '../transport/dial-peer.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -70,17 +70,12 @@ function repeatCheck(
   check: () => Promise<void>,
   { config, log, onFailure }: NodeParts,
 ): () => void {
-  let isRunning = false;
-  const run = async (): Promise<void> => {
-    if (isRunning) return;
-    isRunning = true;
-    await check().catch((error: unknown) => {
+  const run = (): Promise<void> =>
+    check().catch((error: unknown) => {
       if (error instanceof SecondClusterError) onFailure(error);
       else log.debug({ reason: messageOf(error) }, 'join check failed');
     });
-    isRunning = false;
-  };
-  const timer = new Interval(() => void run(), scaleTimeout(limits.intervalMs, config));
+  const timer = new Interval(withoutOverlap(run), scaleTimeout(limits.intervalMs, config));
   return () => timer.close();
 }
 

@@ -1,5 +1,5 @@
-import type { BigIntStats } from 'node:fs';
-import { open, readdir, stat } from 'node:fs/promises';
+import { type BigIntStats, stat } from 'node:fs';
+import { open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
@@ -69,8 +69,11 @@ export class FileCheck {
 
   async #checkLog(): Promise<string | undefined> {
     const log = this.#files.log.path;
-    if ((await statOf(log)) === undefined) return `${log} was deleted or moved`;
-    const names = (await readdir(log)).filter((name) => levelDbFile.test(name));
+    const all = await readdir(log).catch((error: unknown) =>
+      isMissing(error) ? undefined : Promise.reject(error),
+    );
+    if (all === undefined) return `${log} was deleted or moved`;
+    const names = all.filter((name) => levelDbFile.test(name));
     const kinds = new Set(names.map(kindOf));
     const missing = this.#levelDbFiles.find((name) => !kinds.has(kindOf(name)));
     if (missing !== undefined) return `${join(log, missing)} was deleted or moved`;
@@ -119,13 +122,13 @@ function kindOf(levelDbName: string): string {
   return levelDbName.replace(/\d+/, '');
 }
 
-async function statOf(path: string): Promise<BigIntStats | undefined> {
-  try {
-    return await stat(path, { bigint: true });
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  }
+/** Uses the callback API, because `fs.promises.stat` allocates native buffers for each call. */
+function statOf(path: string): Promise<BigIntStats | undefined> {
+  return new Promise((resolve, reject) => {
+    stat(path, { bigint: true }, (error, found) =>
+      error && !isMissing(error) ? reject(error) : resolve(found),
+    );
+  });
 }
 
 async function parentDevice(path: string): Promise<bigint> {

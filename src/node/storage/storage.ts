@@ -1,8 +1,8 @@
-import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
 import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Write } from '../raft/persistence.ts';
+import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
 import { FileCheck } from './file-check.ts';
 import { type NeededFile, neededFiles, type OpenFiles } from './needed-files.ts';
@@ -32,7 +32,7 @@ export class Storage {
   readonly #format: DirectoryFormat;
   readonly #failure: FailureLatch;
   readonly #fileCheck: FileCheck;
-  readonly #watch = new RepeatedTask(() => this.#checkFiles(), 0);
+  #watch: Interval | undefined;
   #closed = false;
   #writing: Promise<void> | undefined;
   #renewing: Promise<void> | undefined;
@@ -51,7 +51,9 @@ export class Storage {
 
   /** Starts monitoring the files. The storage fails if any file needed for a restart is moved, deleted or replaced. */
   async watchFiles(): Promise<void> {
-    this.#watch.runAfter(await this.#checkFiles());
+    await this.#checkFiles();
+    const check = withoutOverlap(() => this.#checkFiles());
+    if (!this.#closed) this.#watch = new Interval(check, limits.fileCheckMs).unref();
   }
 
   /** Resolves once the write is durable. After a DISK error, all later calls fail too. */
@@ -126,7 +128,7 @@ export class Storage {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    this.#watch.close();
+    this.#watch?.close();
     await this.whenWritten();
     await this.#files.log.close();
   }
@@ -143,14 +145,9 @@ export class Storage {
     return this.#failure.raise(isBug ? error : diskError(this.#files.log.path, error));
   }
 
-  /**
-   * Checks that the data files are still in place, and marks the storage as failed if not. Resolves with the delay in
-   * milliseconds until the next check.
-   */
-  async #checkFiles(): Promise<number> {
+  async #checkFiles(): Promise<void> {
     const error = await this.#fileCheck.run();
     if (error !== undefined && !this.#closed) this.#failure.raise(error);
-    return limits.fileCheckMs;
   }
 
   #requireOpen(): void {

@@ -101,7 +101,7 @@ it('does not drop the CA of its own certificate', async () => {
 });
 
 it('activates a not-yet-valid certificate once it becomes valid', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
   await install('peer', await issue(n1));
   const { peer } = await follow();
   const early = await issue(n1, inDays(1));
@@ -114,7 +114,7 @@ it('activates a not-yet-valid certificate once it becomes valid', async () => {
 });
 
 it('warns before its certificate expires, and logs the expiry immediately', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
   const log = new CapturedLog();
   const { peer } = await follow(log);
   const levels = () =>
@@ -127,7 +127,7 @@ it('warns before its certificate expires, and logs the expiry immediately', asyn
 });
 
 it('stops trusting an issuing CA when it expires', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
   const office = await issued('office', await issued('company'), { isCa: true, days: 1 });
   await writeFile(join(home, 'ca.pem'), ca.certificatePem + office.pem);
   const { server } = await follow();
@@ -162,7 +162,7 @@ it("accepts cert-manager's files: RSA in PKCS #1, and an intermediate CA after t
 });
 
 it('closes a client connection when its intermediate CA expires', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
   const company = await issued('company');
   const office = await issued('office', company, { isCa: true, days: 1 });
   const bob = await issued('bob', office);

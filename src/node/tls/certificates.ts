@@ -10,6 +10,7 @@ import type { AuditLog } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, findTrustError } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
+import { Interval } from '../runtime/interval.ts';
 import { type Logger, rateLimitedWarning } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { type FileReloader, reloadOnChange } from '../server/access/file-watcher.ts';
@@ -85,7 +86,7 @@ export class WatchedCertificate {
   readonly #files: FileReloader;
   readonly #connections: OpenConnections;
   readonly #listeners: (() => void)[] = [];
-  readonly #timers: NodeJS.Timeout[] = [];
+  readonly #timers: Interval[] = [];
   #content: TlsContent | undefined;
   #loadError: string | undefined;
   /** When expiry was last logged. Starts at the current time, because startup has already logged any expiry warning. */
@@ -113,15 +114,15 @@ export class WatchedCertificate {
   async start(): Promise<void> {
     await this.#load();
     this.#timers.push(
-      setInterval(() => this.#poll(), limits.pollMs),
-      setInterval(() => this.#retry(), limits.retryMs),
+      new Interval(() => this.#poll(), limits.pollMs),
+      new Interval(() => this.#retry(), limits.retryMs),
     );
     for (const timer of this.#timers) timer.unref();
   }
 
   close(): void {
     this.#files.close();
-    for (const timer of this.#timers) clearInterval(timer);
+    for (const timer of this.#timers) timer.close();
   }
 
   /**

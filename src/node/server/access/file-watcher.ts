@@ -1,6 +1,6 @@
-import { type BigIntStats, promises, statSync } from 'node:fs';
-import { RepeatedTask } from '../../../shared/async/repeated-task.ts';
+import { type BigIntStats, stat, statSync } from 'node:fs';
 import { messageOf } from '../../../shared/errors.ts';
+import { Interval, withoutOverlap } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 
@@ -53,24 +53,26 @@ export function watchFiles(
 ): FileWatcher {
   let current = files.map(readStateSync).join();
   let settling = current;
+  let settledAtMs = 0;
   let closed = false;
-  const poll = async (): Promise<number> => {
+  const poll = async (): Promise<void> => {
     const states: string[] = [];
     for (const file of files) states.push(await withConfigurationFile(file, () => readState(file)));
     const seen = states.join();
-    if (!closed && seen !== current && seen === settling) {
+    if (seen !== settling) {
+      settling = seen;
+      // The poll after a late one can follow almost immediately.
+      settledAtMs = performance.now() + pollMs / 2;
+    } else if (!closed && seen !== current && performance.now() >= settledAtMs) {
       current = seen;
       changed();
     }
-    settling = seen;
-    return pollMs;
   };
-  const task = new RepeatedTask(poll, 0);
-  task.runAfter(pollMs);
+  const timer = new Interval(withoutOverlap(poll), pollMs).unref();
   return {
     close: () => {
       closed = true;
-      task.close();
+      timer.close();
     },
   };
 }
@@ -85,8 +87,10 @@ function readStateSync(file: string): string {
   }
 }
 
-async function readState(file: string): Promise<string> {
-  return promises.stat(file, { bigint: true }).then(stateText, () => missing);
+function readState(file: string): Promise<string> {
+  return new Promise((resolve) => {
+    stat(file, { bigint: true }, (error, found) => resolve(error ? missing : stateText(found)));
+  });
 }
 
 function stateText(found: BigIntStats): string {
