@@ -7,7 +7,6 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { advertisedEndpoint, resolveEndpoints, toEndpoint } from './addresses.ts';
-import { limits as clockLimits } from './core/clock.ts';
 import { encodeMessage } from './core/codec/memberlist-codec.ts';
 import { Gossip } from './core/gossip.ts';
 import type { Endpoint, UserEvent } from './core/messages.ts';
@@ -169,7 +168,7 @@ export class GossipNode {
     );
     this.#tickTimer = new Interval(
       () => this.#guardedInput((now) => this.#gossip.tick(now)),
-      clockLimits.tickIntervalMs,
+      this.#gossip.tickIntervalMs,
     );
     // Flush the core's initial output: this node's own join event and the first rejoin attempt from the snapshot.
     queueMicrotask(() => this.#guardedInput(() => undefined));
@@ -309,6 +308,7 @@ export class GossipNode {
   #input<T>(work: (now: number) => T): T {
     const result = work(performance.now());
     this.#processOutput(this.#gossip.takeOutput());
+    this.#tickTimer.setPeriod(this.#gossip.tickIntervalMs);
     return result;
   }
 

@@ -87,6 +87,13 @@ export class Raft {
     }
   }
 
+  /** The time from the last input to the election deadline, on a follower that waits only for heartbeats. Otherwise 0. */
+  get idleForMs(): number {
+    const { role, now } = this.#state;
+    const isIdle = role.type === 'follower' && role.leader && !role.reads.request;
+    return isIdle ? role.electionAt - now : 0;
+  }
+
   /** Handles a request or response from a peer. */
   step(message: RaftMessage, now: number): void {
     advanceClock(this.#state, now);

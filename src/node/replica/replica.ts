@@ -52,6 +52,8 @@ export interface ReplicaOptions {
 export class Replica {
   readonly memory: MemoryPool;
   readonly views: PinnedViews;
+  /** Called when the log, the store, the role or the leader changes. */
+  onActivity: (() => void) | undefined;
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals: Proposals;
@@ -316,11 +318,11 @@ export class Replica {
 
   /**
    * Runs the timers. Must be called every few tens of milliseconds; the Raft core treats a long delay as a process
-   * pause.
+   * pause. Returns for how many milliseconds no timer will be due, unless `onActivity` is called.
    */
-  tick(): void {
+  tick(): number {
     this.#guard(() => {
-      this.#runIteration();
+      if (this.#isIterationScheduled || this.#proposals.hasWaiting) this.#runIteration();
       const now = this.#ports.now();
       this.#raft.tick(now);
       if (!this.#raft.isLeader) this.#abandonStuckProposals(now);
@@ -330,6 +332,7 @@ export class Replica {
       syncMemory(this.memory, this.hasStore ? this.store : undefined, this.#raft);
       this.views.tick();
     });
+    return this.#raft.idleForMs;
   }
 
   stop(): void {
@@ -477,6 +480,7 @@ export class Replica {
       this.#ports.send(includesTime ? { ...message, timeMs: this.timeMs } : message);
     }
     if (!this.#isWriting) this.#write();
+    if (this.#isWriting || output.events.length + output.committed.length > 0) this.onActivity?.();
     this.#release(output);
     if (!this.#applier.isRestoring) this.#snapshots.saveIfDue(this.#raft, this.store);
     this.#delayedSends.schedule();

@@ -185,7 +185,8 @@ export class Snapshots {
       ? costs.shareAfterBurst
       : 1;
     if (store.revision - this.#revisionBefore >= share * revisionsMax) return true;
-    return this.#bytesSince >= Math.min(Math.max(dueBytesOf(store), logBytesMin), logBytesMax);
+    const bytes = this.#bytesSince;
+    return bytes >= logBytesMax || (bytes >= logBytesMin && bytes >= dueBytesOf(store));
   }
 }
 

@@ -1,7 +1,10 @@
 import { Interval } from '../runtime/interval.ts';
+import type { Replica } from './replica.ts';
 
 const limits = {
   intervalMs: 50,
+  /** The interval on an idle follower. Must stay below the gap that Raft treats as a pause (raft/clock.ts). */
+  idleMs: 200,
   /** A tick this late means that the process was paused. */
   lateMs: 70,
   /** Event loop ticks to wait after a pause, so that pending socket data is read first. */
@@ -13,13 +16,28 @@ const limits = {
  * sockets, so a follower would campaign even though heartbeats have arrived. A late tick is therefore deferred by a few
  * event loop iterations.
  */
-export function startTicking(now: () => number, tick: () => void): () => void {
+export function startTicking(
+  now: () => number,
+  replica: Pick<Replica, 'tick' | 'onActivity'>,
+): () => void {
   let last = now();
+  let periodMs: number = limits.intervalMs;
+  let wasActive = false;
+  const tick = (): void => {
+    const isIdle = replica.tick() > limits.idleMs && !wasActive;
+    wasActive = false;
+    periodMs = isIdle ? limits.idleMs : limits.intervalMs;
+    timer.setPeriod(periodMs);
+  };
   const timer = new Interval(() => {
-    const isLate = now() - last > limits.intervalMs + limits.lateMs;
+    const isLate = now() - last > periodMs + limits.lateMs;
     last = now();
     afterIterations(isLate ? limits.iterationsAfterPause : 0, tick);
-  }, limits.intervalMs);
+  }, periodMs);
+  replica.onActivity = () => {
+    wasActive = true;
+    timer.setPeriod(limits.intervalMs);
+  };
   return () => timer.close();
 }
 

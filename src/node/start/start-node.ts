@@ -144,7 +144,7 @@ async function startParts(
     failure,
   });
   const comparison = await openConsistencyCheck(base, replica);
-  shutdown.add(startTicking(monotonicMs, () => replica.tick()));
+  shutdown.add(startTicking(monotonicMs, replica));
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
   const node = createLocalNode(id, replica, changes, {
     ...base,

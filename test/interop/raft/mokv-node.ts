@@ -149,7 +149,7 @@ async function startNode(options: Options) {
       fail,
     },
   });
-  startTicking(now, () => replica.tick());
+  startTicking(now, replica);
   await listen(options.address, transport);
   return {
     replica,

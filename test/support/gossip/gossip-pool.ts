@@ -197,7 +197,7 @@ export class GossipPool {
     this.after(delayMs, () => {
       if (!node.isRunning) return;
       if (node.stalledUntil <= this.now) this.input(node, () => node.gossip.tick(this.now));
-      this.#tickForever(node, limits.tickMs);
+      this.#tickForever(node, node.gossip.tickIntervalMs);
     });
   }
 

@@ -1,8 +1,10 @@
 import type { GossipState, Timers } from './state.ts';
 
-export const limits = {
+const limits = {
   /** Maximum interval between calls to `Gossip.tick`. */
   tickIntervalMs: 50,
+  /** Replaces `tickIntervalMs` while failure detection has no deadline pending. */
+  idleTickIntervalMs: 100,
   /**
    * If two consecutive inputs (ticks or messages) are further apart than this, the process is assumed to have stalled.
    */
@@ -24,6 +26,11 @@ export function advanceClock(state: GossipState, now: number): void {
   const passedMs = now - state.now;
   if (passedMs > limits.stallMs) discountStall(state, passedMs);
   state.now = Math.max(state.now, now);
+}
+
+export function tickIntervalOf({ probing, nodes }: GossipState): number {
+  const isIdle = !probing.current && probing.pingsForOthers.size + nodes.suspects().size === 0;
+  return isIdle ? limits.idleTickIntervalMs : limits.tickIntervalMs;
 }
 
 /** Returns whether a periodic task is due and, if so, schedules its next run. Missed runs are skipped. */

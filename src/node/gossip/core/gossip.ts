@@ -1,4 +1,4 @@
-import { advanceClock, isDue } from './clock.ts';
+import { advanceClock, isDue, tickIntervalOf } from './clock.ts';
 import { encodeSerfMessage } from './codec/serf-codec.ts';
 import { encodeTags } from './codec/tags.ts';
 import { onMessage } from './incoming.ts';
@@ -53,7 +53,7 @@ import type { ClockName, GossipState } from './state.ts';
 
 /**
  * The state machine of one node in a Serf pool, with no clock, network or disk access. The owner calls the input
- * methods as events occur, and `tick` every `limits.tickIntervalMs` (clock.ts). After each call, the owner performs the
+ * methods as events occur, and `tick` every `tickIntervalMs`. After each call, the owner performs the
  * actions returned by `takeOutput`. Times are monotonic milliseconds. Never throws on input from peers.
  */
 export class Gossip {
@@ -63,6 +63,11 @@ export class Gossip {
   constructor(options: GossipOptions) {
     this.#state = initialState(options);
     rejoinNext(this.#state);
+  }
+
+  /** Can change with any input. */
+  get tickIntervalMs(): number {
+    return tickIntervalOf(this.#state);
   }
 
   tick(now: number): void {

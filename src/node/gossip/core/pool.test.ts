@@ -79,6 +79,8 @@ describe('a pool', () => {
       }
       pool.kill(old);
       expect(pool.runUntil(() => pool.allSee('n2', how), 15_000)).toBeDefined();
+      // A probe of the old process that is still in flight would cause a second refutation.
+      pool.run(5000);
       const back = pool.start('n2');
       pool.join(back, first);
       expect(pool.runUntil(() => pool.allSee('n2', 'alive'), 3000)).toBeDefined();

@@ -1,4 +1,11 @@
-import { type CipherGCMTypes, createCipheriv, createDecipheriv, randomFillSync } from 'node:crypto';
+import {
+  type CipherGCMTypes,
+  createCipheriv,
+  createDecipheriv,
+  createSecretKey,
+  type KeyObject,
+  randomFillSync,
+} from 'node:crypto';
 
 /** The first byte of an encrypted frame (serf-wire §1.5). */
 const versions = { padded: 0, plain: 1 } as const;
@@ -16,6 +23,9 @@ const algorithms: Readonly<Record<number, CipherGCMTypes>> = {
   32: 'aes-256-gcm',
 };
 
+/** Cached because Node.js takes longer to check a raw key than to encrypt a packet. */
+const keyObjects = new WeakMap<Uint8Array, KeyObject>();
+
 const noBytes = new Uint8Array(0);
 
 /**
@@ -29,7 +39,7 @@ export function encrypt(
 ): Buffer {
   const header = randomFillSync(Buffer.allocUnsafe(1 + nonceBytes), 1);
   header[0] = versions.plain;
-  const cipher = createCipheriv(algorithmOf(key), key, header.subarray(1));
+  const cipher = createCipheriv(algorithmOf(key), keyObjectOf(key), header.subarray(1));
   cipher.setAAD(additional);
   const encrypted = cipher.update(plain);
   cipher.final();
@@ -61,7 +71,7 @@ function decryptWith(
   const encrypted = frame.subarray(1 + nonceBytes, -tagBytes);
   const options = { authTagLength: tagBytes };
   const nonce = frame.subarray(1, 1 + nonceBytes);
-  const decipher = createDecipheriv(algorithmOf(key), key, nonce, options);
+  const decipher = createDecipheriv(algorithmOf(key), keyObjectOf(key), nonce, options);
   decipher.setAAD(additional);
   decipher.setAuthTag(frame.subarray(-tagBytes));
   const plain = decipher.update(encrypted);
@@ -78,6 +88,12 @@ function decryptWith(
 function withoutPadding(plain: Buffer): Buffer | undefined {
   const count = plain.at(-1) ?? 0;
   return count >= 1 && count <= blockBytes ? plain.subarray(0, -count) : undefined;
+}
+
+function keyObjectOf(key: Uint8Array): KeyObject {
+  const object = keyObjects.get(key) ?? createSecretKey(key);
+  keyObjects.set(key, object);
+  return object;
 }
 
 function algorithmOf(key: Uint8Array): CipherGCMTypes {
