@@ -1,5 +1,4 @@
 import { type ByteString, copyOf } from '../../shared/keys/byte-string.ts';
-import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
 import type { FailedOutcome, LoggedOf, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { applyIncrement, type CounterError } from './commands/increment.ts';
@@ -10,7 +9,7 @@ import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
 import type { Stamp } from './stamp.ts';
 import type { StateView, StoreState } from './store-state.ts';
-import type { Item, Items, Stored } from './tree/items.ts';
+import type { Item, Items, Lookup } from './tree/items.ts';
 import type { PackedItem } from './tree/packed-item.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
@@ -29,6 +28,8 @@ export class Keyspace {
   #leaseClockMs: number;
   /** Events since the last commit. */
   #events: EventPart[] | undefined;
+  /** Whether a key may have several pending events: one was set twice, or deleted, which leaves no item to tell by. */
+  #mayRepeatKeys = false;
 
   constructor(state: Pick<StoreState, KeyspaceField>) {
     this.leases = new Leases(state.leases, state.lastLeaseId);
@@ -151,17 +152,18 @@ export class Keyspace {
     if (events === undefined) return undefined;
     this.#revision += 1;
     this.#events = undefined;
+    this.#mayRepeatKeys = false;
     return { revision: this.#revision, events: new Events(events, this.stamp) };
   }
 
   /** Merges the pending events into one net change per key, ordered by each key's last change. */
   mergeEvents(): void {
-    if (this.#events !== undefined && this.#events.length > 1)
+    if (this.#mayRepeatKeys && this.#events !== undefined && this.#events.length > 1)
       this.#events = mergeEvents(this.#events);
   }
 
   /** Writes if the condition holds. */
-  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed | CounterError {
+  write(write: Write<Buffer>): WriteOutcome | NotFound | ConditionFailed | CounterError {
     switch (write.type) {
       case 'set':
         return this.#set(write);
@@ -186,8 +188,7 @@ export class Keyspace {
   }
 
   #expire(key: ByteString): void {
-    const stored = this.#items.lookUp(key);
-    if (stored) this.#remove(key, stored, true);
+    this.#remove(this.#items.lookUp(key), true);
   }
 
   /** Deletes a lease and its keys. Keys are deleted in byte order so that all nodes emit events in the same order. */
@@ -211,15 +212,15 @@ export class Keyspace {
 
   #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed | CounterError {
     const { key, condition } = write;
-    const stored = this.#items.lookUp(key);
-    const previous = stored?.item;
+    const found = this.#items.lookUp(key);
+    const previous = found.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#conditionFailure(previous);
     }
     const missing = this.findMissing(write);
     if (missing !== undefined) return missing;
-    if (write.increment !== undefined) return this.#increment(write, stored, write.increment);
-    this.#put(key, stored, this.#contentOf(write, previous));
+    if (write.increment !== undefined) return this.#increment(write, found, write.increment);
+    this.#put(found, this.#contentOf(write, previous));
     const created = previous === undefined;
     const { revision } = this;
     return write.returnPrevious === true && previous !== undefined
@@ -227,15 +228,16 @@ export class Keyspace {
       : { type: 'set', revision, created };
   }
 
-  #increment(
-    write: LoggedOf<'set'>,
-    stored: Stored | undefined,
-    by: bigint,
-  ): WriteOutcome | CounterError {
-    const value = applyIncrement(write.key, stored?.item.value, by);
+  #increment(write: LoggedOf<'set'>, found: Lookup, by: bigint): WriteOutcome | CounterError {
+    const value = applyIncrement(write.key, found.item?.value, by);
     if (typeof value !== 'string') return value;
-    this.#put(write.key, stored, { ...this.#contentOf(write, stored?.item), value });
-    return { type: 'set', revision: this.revision, created: stored === undefined, counter: value };
+    this.#put(found, { ...this.#contentOf(write, found.item), value });
+    return {
+      type: 'set',
+      revision: this.revision,
+      created: found.item === undefined,
+      counter: value,
+    };
   }
 
   #contentOf(write: LoggedOf<'set'>, previous: Item | undefined): Content {
@@ -251,16 +253,16 @@ export class Keyspace {
 
   #delete(write: LoggedOf<'delete'>): WriteOutcome | ConditionFailed {
     const { key, condition } = write;
-    const stored = this.#items.lookUp(key);
-    const previous = stored?.item;
+    const found = this.#items.lookUp(key);
+    const previous = found.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#conditionFailure(previous);
     }
-    if (stored === undefined) return { type: 'delete', revision: this.revision, existed: false };
-    this.#remove(key, stored, false);
+    if (previous === undefined) return { type: 'delete', revision: this.revision, existed: false };
+    this.#remove(found, false);
     const { revision } = this;
     return write.returnPrevious === true
-      ? { type: 'delete', revision, existed: true, previous: stored.item }
+      ? { type: 'delete', revision, existed: true, previous }
       : { type: 'delete', revision, existed: true };
   }
 
@@ -273,15 +275,15 @@ export class Keyspace {
   }
 
   #touch({ key, condition, ttlMs }: LoggedOf<'touch'>): WriteOutcome | NotFound | ConditionFailed {
-    const stored = this.#items.lookUp(key);
-    const previous = stored?.item;
+    const found = this.#items.lookUp(key);
+    const previous = found.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#conditionFailure(previous);
     }
     if (previous === undefined) return { type: 'notFound', what: 'key' };
     const expiresAtMs = ttlMs === 0 ? 0 : this.expiryAfter(ttlMs);
     const leaseId = ttlMs === 0 ? 0 : previous.leaseId;
-    this.#put(key, stored, { value: previous.value, expiresAtMs, leaseId });
+    this.#put(found, { value: previous.value, expiresAtMs, leaseId });
     return { type: 'touch', revision: this.revision, expiresAtMs };
   }
 
@@ -289,13 +291,11 @@ export class Keyspace {
     return { type: 'conditionFailed', revision: this.revision, current };
   }
 
-  #put(
-    key: ByteString,
-    stored: Stored | undefined,
-    { value, expiresAtMs, leaseId }: Content,
-  ): void {
-    const previous = stored?.item;
+  #put(found: Lookup, { value, expiresAtMs, leaseId }: Content): void {
+    const previous = found.item;
+    const { key } = found.position;
     const revision = this.#revision + 1;
+    if (previous?.modRevision === revision) this.#mayRepeatKeys = true;
     let item: Item = {
       value,
       stamp: this.stamp,
@@ -307,16 +307,18 @@ export class Keyspace {
     };
     const leaseAlias = leaseId === 0 ? undefined : this.leases.term(leaseId)?.alias;
     if (leaseAlias !== undefined) item = { ...item, leaseAlias };
-    const packed = this.#items.put(key, item, stored);
+    const packed = this.#items.put(found, item);
     const leaseBefore = previous?.leaseId ?? 0;
     if (leaseBefore !== 0 && leaseBefore !== leaseId) this.leases.detach(leaseBefore, key);
     if (leaseId !== 0 && leaseId !== leaseBefore) this.leases.attach(leaseId, key);
-    this.#addEvent({ item: packed, previous: stored?.packed, expired: false });
+    this.#addEvent({ item: packed, previous: found.packed, expired: false });
   }
 
-  #remove(key: ByteString, { item: { leaseId }, packed }: Stored, expired: boolean): void {
-    this.#items.write(key, undefined);
-    if (leaseId !== 0) this.leases.detach(leaseId, key);
+  #remove({ position, item, packed }: Lookup, expired: boolean): void {
+    if (item === undefined) return;
+    this.#items.writeAt(position, undefined);
+    if (item.leaseId !== 0) this.leases.detach(item.leaseId, position.key);
+    this.#mayRepeatKeys = true;
     this.#addEvent({ item: undefined, previous: packed, expired });
   }
 
@@ -325,6 +327,7 @@ export class Keyspace {
    * would use more memory than the item itself.
    */
   #addRemoval(removed: Items, expired: boolean): void {
+    this.#mayRepeatKeys = true;
     const [previous] = removed.size === 1 ? removed.allPacked() : [];
     this.#addEvent(previous ? { item: undefined, previous, expired } : { removed, expired });
   }

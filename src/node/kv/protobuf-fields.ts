@@ -1,11 +1,14 @@
 import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
+import { writeLatin1 } from './latin1.ts';
 
 // Reads and writes protobuf without generated code, for messages on hot paths.
 
 /** A varint of up to this many bytes always decodes to a safe integer. With one more byte, it depends on the value. */
 const exactBytesMax = 7;
-/** Up to this length, a loop copies a string faster than a native call. */
+/** Up to this length, a loop copies bytes faster than a native call. */
 const shortMax = 48;
+/** The same limit for strings, whose characters are slower to read. */
+const shortStringMax = 12;
 const int32Max = 2 ** 31 - 1;
 
 /** Writes a field with a one-byte tag and returns the end offset. */
@@ -22,9 +25,9 @@ export function writeByteString(
 
 /** Returns the end offset. */
 export function writeBytes(buffer: Buffer, start: number, bytes: StoredBytes): number {
-  if (typeof bytes !== 'string') return start + bytes.copy(buffer, start);
-  if (bytes.length > shortMax) return start + buffer.write(bytes, start, 'latin1');
-  for (let at = 0; at < bytes.length; at += 1) buffer[start + at] = bytes.charCodeAt(at);
+  if (typeof bytes !== 'string') buffer.set(bytes, start);
+  else if (bytes.length > shortStringMax) writeLatin1(buffer, start, bytes);
+  else for (let at = 0; at < bytes.length; at += 1) buffer[start + at] = bytes.charCodeAt(at);
   return start + bytes.length;
 }
 

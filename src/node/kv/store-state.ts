@@ -1,7 +1,12 @@
 import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
 import type { CommandOutcome } from './commands/command.ts';
-import { type HistoryState, noHistory, type RevisionChange } from './history/history.ts';
+import {
+  type HistoryState,
+  type HistoryView,
+  noHistory,
+  type RevisionChange,
+} from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { Retention } from './retention/retention.ts';
 import { emptyHash } from './running-hash.ts';
@@ -38,6 +43,7 @@ export interface StoreState {
 
 /** A point-in-time view of everything a snapshot contains. */
 export interface StateView extends Omit<StoreState, 'sessions'> {
+  readonly history: HistoryView;
   readonly sessions: SessionsView;
 }
 

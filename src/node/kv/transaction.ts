@@ -1,6 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
 import { type ByteString, byteStringOf } from '../../shared/keys/byte-string.ts';
-import type { StoredBytes } from '../../shared/keys/stored-bytes.ts';
+import { type StoredBytes, sliceStored } from '../../shared/keys/stored-bytes.ts';
 import type {
   FailedOutcome,
   RangeRead,
@@ -43,7 +43,7 @@ interface Plan {
 }
 
 type Step =
-  | Exclude<TransactionOperation<StoredBytes>, { type: 'txn' }>
+  | Exclude<TransactionOperation<Buffer>, { type: 'txn' }>
   | Plan
   | { readonly type: 'past'; readonly found: LazyRange };
 
@@ -54,7 +54,7 @@ type Step =
 export function transact(
   keys: Keyspace,
   past: PastReader,
-  transaction: Transaction<StoredBytes>,
+  transaction: Transaction<Buffer>,
 ): TransactionOutcome | FailedOutcome {
   const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
@@ -99,7 +99,7 @@ class Planner {
     this.#past = past;
   }
 
-  plan({ compares, success, failure }: Transaction<StoredBytes>): OrFailure<Plan> {
+  plan({ compares, success, failure }: Transaction<Buffer>): OrFailure<Plan> {
     const succeeded = compares.every((compare) => this.#holds(compare));
     if (this.#visitsLeft < 0) return { refused: workLimitExceeded };
     const steps: Step[] = [];
@@ -111,7 +111,7 @@ class Planner {
     return { type: 'plan', succeeded, steps };
   }
 
-  #planStep(operation: TransactionOperation<StoredBytes>): OrFailure<Step> {
+  #planStep(operation: TransactionOperation<Buffer>): OrFailure<Step> {
     switch (operation.type) {
       case 'txn':
         return this.plan(operation);
@@ -186,7 +186,8 @@ function findFailure(keys: Keyspace, { steps }: Plan): FailedOutcome | undefined
 }
 
 function simulateStep(values: Map<ByteString, StoredBytes | undefined>, step: Step): void {
-  if (step.type === 'set') values.set(step.key, step.value);
+  // Convert the value to its stored form, in which a counter is a string.
+  if (step.type === 'set') values.set(step.key, sliceStored(step.value, 0, step.value.length));
   if (step.type === 'delete') values.delete(step.key);
   if (step.type !== 'deleteRange') return;
   for (const key of values.keys()) if (contains(step, key)) values.delete(key);

@@ -32,7 +32,7 @@ function entryAt(index: number, term = 1): Entry {
 }
 
 function setOf(sequence: number, firstOpen = 0): LoggedCommand {
-  const value = byteStringOfText('v');
+  const value = Buffer.from('v');
   return { type: 'set', key, value, request: { client, sequence, firstOpen, commandHash: 1 } };
 }
 

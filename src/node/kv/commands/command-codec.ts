@@ -8,7 +8,7 @@ import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
 import type { TrustChange } from '../trust.ts';
 import type { Command, LoggedCommand } from './command.ts';
-import { parseCommandMessage, toCommandMessage } from './command-message.ts';
+import { parseCommandMessage } from './command-message.ts';
 import {
   isPlainSet,
   type PlainSet,
@@ -16,6 +16,7 @@ import {
   plainSetBytes,
   writePlainSet,
 } from './plain-set.ts';
+import { toCommandMessage } from './to-command-message.ts';
 
 const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
 

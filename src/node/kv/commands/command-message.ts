@@ -1,18 +1,12 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import {
-  type ByteString,
-  bufferOf,
-  byteStringOf,
-  bytesOf,
-} from '../../../shared/keys/byte-string.ts';
+import { type ByteString, bufferOf, byteStringOf } from '../../../shared/keys/byte-string.ts';
 import { parseCounter } from '../../../shared/keys/counter.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { type StoredBytes, sliceStored } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseRef } from '../leases.ts';
 import { decodeRetained, readSetting } from '../retention/retained-record.ts';
-import { readStamp, stampField } from '../stamp.ts';
+import { readStamp } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import { readSubject, readSubjects } from '../subjects.ts';
 import { canFail } from '../transaction.ts';
@@ -24,119 +18,26 @@ import type {
   LoggedCommand,
   LoggedOf,
   LoggedRequest,
+  SetDraft,
   SetWrite,
   StagedLease,
   TouchWrite,
-  Transaction,
   TransactionOperation,
   Write,
 } from './command.ts';
 import { hasPart, isEtcdOnly } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
 import { readStagedRecords } from './staged-records.ts';
+import type { BoundsMessage, WriteMessage } from './to-command-message.ts';
 
-// Converts commands to and from mokv.v1.Command, the message stored in the Raft log.
+// Reads commands from mokv.v1.Command, the message stored in the Raft log.
 
 type Bytes = Uint8Array | null | undefined;
-type BoundsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
-type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 'touch'>;
 
 /**
  * The highest revision a restore or recovery may set. Leaves ample room for later revisions to remain safe integers.
  */
 export const revisionMax = 2 ** 52;
-
-/** Builds the log message, without the request ID and author. */
-export function toCommandMessage(command: Command): mokv.v1.ICommand {
-  switch (command.type) {
-    case 'txn':
-      return { txn: toTransactionMessage(command) };
-    case 'grantLease':
-      return { grantLease: { ...command, owner: bytesOf(command.owner) } };
-    case 'compact':
-      return { compact: command.revision };
-    case 'firstRevision':
-      return { firstRevision: true };
-    case 'setLimits':
-      return { setLimits: command.limits };
-    case 'setRetention':
-      return { setRetention: { ...command, prefix: bytesOf(command.prefix) } };
-    case 'setSubject':
-      return { setSubject: { ...command, subject: command.subject ?? null } };
-    case 'purge':
-      return { purge: toBoundsMessage(command) };
-    case 'keepLease':
-      return { keepLease: { leaseId: command.leaseId } };
-    case 'revokeLease':
-      return { revokeLease: { leaseId: command.leaseId } };
-    case 'expire':
-      return { expire: { keysMax: command.keysMax } };
-    case 'stageRestore': {
-      const keys = command.keys.map((staged) => ({
-        ...staged,
-        key: bytesOf(staged.key),
-        stamp: stampField(staged.stamp),
-      }));
-      const [leases, kept] = [[...(command.leases ?? [])], [...(command.kept ?? [])]];
-      const [restoreId, records] = [bytesOf(command.restoreId), command.records ?? null];
-      return { stageRestore: { restoreId, keys, records, leases, kept } };
-    }
-    case 'finishRestore': {
-      const { type: _, request: __, restoreId, ...rest } = command;
-      return { finishRestore: { restoreId: bytesOf(restoreId), ...rest } };
-    }
-    default:
-      return toWriteMessage(command);
-  }
-}
-
-function toTransactionMessage({ compares, success, failure }: Transaction): mokv.v1.ITxnCommand {
-  return {
-    compares: compares.map((compare) => ({ ...compare, key: bytesOf(compare.key) })),
-    success: success.map(toOperationMessage),
-    failure: failure.map(toOperationMessage),
-  };
-}
-
-function toOperationMessage(operation: TransactionOperation): mokv.v1.ITxnOperation {
-  switch (operation.type) {
-    case 'get':
-      return { get: bytesOf(operation.key) };
-    case 'range':
-      return { range: { revision: operation.revision, ...toBoundsMessage(operation) } };
-    case 'txn':
-      return { txn: toTransactionMessage(operation) };
-    default:
-      return toWriteMessage(operation);
-  }
-}
-
-function toBoundsMessage({ start, end }: KeyRange): BoundsMessage {
-  return { start: bytesOf(start), end: end === undefined ? null : bytesOf(end) };
-}
-
-function toWriteMessage(write: Write): WriteMessage {
-  switch (write.type) {
-    case 'set': {
-      const { type: _, key, value, increment, ...options } = write;
-      const message = { key: bytesOf(key), increment: increment?.toString() ?? null, ...options };
-      // Omit an empty value: proto3 does not encode defaults, and the bytes must match what other nodes write.
-      return { set: value.length > 0 ? { ...message, value } : message };
-    }
-    case 'delete': {
-      const { type: _, key, ...options } = write;
-      return { delete: { key: bytesOf(key), ...options } };
-    }
-    case 'deleteRange':
-      return {
-        deleteRange: { returnPrevious: write.returnPrevious ?? null, ...toBoundsMessage(write) },
-      };
-    case 'touch': {
-      const { type: _, key, ...options } = write;
-      return { touch: { key: bytesOf(key), ...options } };
-    }
-  }
-}
 
 /** These commands cannot be deduplicated by request ID, because snapshots cannot encode their cached outcomes. */
 const uncacheableCommands = new Set<Command['type']>([
@@ -148,7 +49,7 @@ const uncacheableCommands = new Set<Command['type']>([
 
 /**
  * Converts a message to a command, or to a rejection if it is invalid. If several command types are set, the first
- * wins. Keys and values are copied out of the entry; the operands of conditions and comparisons are not.
+ * wins. Keys are copied out of the entry; values and the operands of conditions and comparisons are not.
  */
 export function parseCommandMessage(message: mokv.v1.ICommand): LoggedCommand {
   try {
@@ -160,7 +61,7 @@ export function parseCommandMessage(message: mokv.v1.ICommand): LoggedCommand {
     if (uncacheableCommands.has(command.type))
       throw invalidCommandError(`a request ID on ${command.type}`);
     if (isEtcdOnly(command)) throw invalidCommandError('a request ID on an etcd API command');
-    return { ...command, request: readRequest(message.request) };
+    return Object.assign(command, { request: readRequest(message.request) });
   } catch (error) {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
     throw error;
@@ -227,28 +128,28 @@ function readLeaseName({
   return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
 }
 
-function readWrite(message: WriteMessage): Write<StoredBytes> | undefined {
+function readWrite(message: WriteMessage): Write<Buffer> | undefined {
   if (message.set) return readSet(message.set);
   if (message.delete) return readDelete(message.delete);
   if (message.deleteRange) return readDeleteRange(message.deleteRange);
   return message.touch ? readTouch(message.touch) : undefined;
 }
 
-function readSet(message: mokv.v1.ISetCommand): SetWrite<StoredBytes> {
-  const { ttlMs } = message;
-  return {
+function readSet(message: mokv.v1.ISetCommand): SetWrite<Buffer> {
+  const write: SetDraft<Buffer> = {
     type: 'set',
     key: readKey(message.key),
     value: readValue(message.value),
-    ...readCondition(message.condition),
-    ...(ttlMs ? { ttlMs } : {}),
-    ...(message.keepTtl ? { keepTtl: true } : {}),
-    ...(message.keepValue ? { keepValue: true } : {}),
-    ...(message.increment ? { increment: readIncrement(message.increment) } : {}),
-    ...(message.mustExist ? { mustExist: true } : {}),
-    ...readLeaseName(message),
-    ...(message.returnPrevious ? { returnPrevious: true } : {}),
   };
+  if (message.condition) Object.assign(write, readCondition(message.condition));
+  if (message.ttlMs) write.ttlMs = message.ttlMs;
+  if (message.keepTtl) write.keepTtl = true;
+  if (message.keepValue) write.keepValue = true;
+  if (message.increment) write.increment = readIncrement(message.increment);
+  if (message.mustExist) write.mustExist = true;
+  if (message.leaseId || message.leaseAlias) Object.assign(write, readLeaseName(message));
+  if (message.returnPrevious) write.returnPrevious = true;
+  return write;
 }
 
 function readIncrement(text: string): bigint {
@@ -315,7 +216,7 @@ function readCompare(message: mokv.v1.ITxnCompare): Compare {
   return compare;
 }
 
-function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<StoredBytes> {
+function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<Buffer> {
   const { set, delete: deletion, touch, get, range, txn } = message;
   const condition = set?.condition ?? deletion?.condition ?? touch?.condition;
   if (condition && !set?.condition?.empty) {
@@ -412,12 +313,11 @@ function readKey(key: Bytes): ByteString {
   return byteStringOf(key);
 }
 
-function readValue(value: Bytes): StoredBytes {
+function readValue(value: Bytes): Buffer {
   if (value && value.length > limits.valueBytesMax) {
     throw invalidCommandError(`a value of ${value.length} bytes (limit: ${limits.valueBytesMax})`);
   }
-  const bytes = bufferOf(value ?? noBytes);
-  return sliceStored(bytes, 0, bytes.length);
+  return bufferOf(value ?? noBytes);
 }
 
 const noBytes = Buffer.alloc(0);

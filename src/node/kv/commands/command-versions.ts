@@ -10,8 +10,7 @@ const limits = {
   valueBytesMax: 1024 * 1024,
 } as const;
 
-type Value = Uint8Array | ByteString;
-type Part = Command | LoggedCommand | TransactionOperation<Value>;
+type Part = Command | LoggedCommand | TransactionOperation;
 
 type Feature = [
   since: keyof typeof clusterVersions,
@@ -64,7 +63,7 @@ function changesSubjects(part: Part): boolean {
 
 /** Applies `test` to the command, or to each operation of a transaction. */
 export function hasPart(command: Part, test: (part: Part) => boolean): boolean {
-  return command.type === 'txn' ? operationsOf<Value>(command).some(test) : test(command);
+  return command.type === 'txn' ? operationsOf(command).some(test) : test(command);
 }
 
 function usesRetention(part: Part): boolean {
@@ -92,9 +91,7 @@ export function isEtcdOnly(part: Part): boolean {
     case 'txn':
       return (
         part.compares.some(({ end, lease }) => end || typeof lease === 'string') ||
-        operationsOf<Value>(part).some(
-          (operation) => operation.type === 'txn' || isEtcdOnly(operation),
-        )
+        operationsOf(part).some((operation) => operation.type === 'txn' || isEtcdOnly(operation))
       );
     case 'grantLease':
       return part.leaseId !== undefined || part.leaseAlias !== undefined;
@@ -110,7 +107,7 @@ function findUnsupportedData(part: Part): string | undefined {
     case 'txn':
       return [
         ...part.compares.map(describeUnsupportedKey),
-        ...operationsOf<Value>(part).map(findUnsupportedData),
+        ...operationsOf(part).map(findUnsupportedData),
       ].find(Boolean);
     case 'stageRestore':
       return part.keys.map(describeUnsupportedItem).find(Boolean);
@@ -122,7 +119,7 @@ function findUnsupportedData(part: Part): string | undefined {
 /** Describes why cluster versions before 4 cannot store this key and value, or returns undefined if they can. */
 export function describeUnsupportedItem(item: {
   readonly key: ByteString;
-  readonly value: Value;
+  readonly value: Uint8Array;
 }): string | undefined {
   const { length } = item.value;
   const isLong = length > limits.valueBytesMax;

@@ -1,5 +1,4 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import type { StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import type { Lease, LeaseRef } from '../leases.ts';
 import type { RuleSetting } from '../retention/retained-record.ts';
@@ -16,7 +15,7 @@ export type Command = Change<Uint8Array> & AuthorFields & { readonly request?: R
 
 /** A command decoded from the log, or the reason it is invalid. */
 export type LoggedCommand =
-  | (Change<StoredBytes> & AuthorFields & { readonly request?: LoggedRequest })
+  | (Change<Buffer> & AuthorFields & { readonly request?: LoggedRequest })
   | Extract<FailedOutcome, { type: 'rejected' }>;
 
 export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
@@ -123,6 +122,11 @@ export interface SetWrite<Value = Uint8Array> extends LeaseRef {
   readonly mustExist?: boolean;
   readonly returnPrevious?: boolean;
 }
+
+/** A set whose options are being added. Assigning them is several times faster than spreading. */
+export type SetDraft<Value = Uint8Array> = {
+  -readonly [Name in keyof SetWrite]: SetWrite<Value>[Name];
+};
 
 export interface DeleteWrite {
   readonly type: 'delete';

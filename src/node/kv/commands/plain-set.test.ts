@@ -8,8 +8,9 @@ import { limits } from '../../../shared/keys/size-limits.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { Command } from './command.ts';
 import { decodeCommands, encodeBatch, type LoggedBatch } from './command-codec.ts';
-import { parseCommandMessage, toCommandMessage } from './command-message.ts';
+import { parseCommandMessage } from './command-message.ts';
 import { isPlainSet, PlainSetReader, plainSetBytes, writePlainSet } from './plain-set.ts';
+import { toCommandMessage } from './to-command-message.ts';
 
 const { Command: CommandMessage, Round } = mokv.v1;
 

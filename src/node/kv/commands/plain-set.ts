@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { type StoredBytes, sliceStored } from '../../../shared/keys/stored-bytes.ts';
+import { readLatin1 } from '../latin1.ts';
 import {
   FieldReader,
   lengthDelimitedBytes,
@@ -97,7 +97,7 @@ function writeRequest(buffer: Buffer, start: number, request: RequestKey, hash: 
   buffer[at] = tags.firstOpen;
   at = writeVarint(buffer, at + 1, request.firstOpen);
   buffer[at] = tags.commandHash;
-  at = buffer.writeUInt32LE(hash % 2 ** 32, at + 1);
+  at = buffer.writeUInt32LE(hash >>> 0, at + 1);
   return buffer.writeUInt32LE(Math.floor(hash / 2 ** 32), at);
 }
 
@@ -143,11 +143,7 @@ export class PlainSetReader {
     return this.#readAuthor(end) ? this.#buildCommand(key, value, request) : undefined;
   }
 
-  #buildCommand(
-    key: ByteString,
-    value: StoredBytes,
-    request: LoggedRequest | undefined,
-  ): LoggedCommand {
+  #buildCommand(key: ByteString, value: Buffer, request: LoggedRequest | undefined): LoggedCommand {
     const user = this.#user;
     const changeset = this.#changeset;
     if (changeset) return { type: 'set', key, value, user, changeset, ...(request && { request }) };
@@ -180,13 +176,13 @@ export class PlainSetReader {
     return undefined;
   }
 
-  #readValue(bodyEnd: number): StoredBytes | undefined {
+  #readValue(bodyEnd: number): Buffer | undefined {
     const fields = this.#fields;
-    if (fields.at === bodyEnd) return '' as ByteString;
+    if (fields.at === bodyEnd) return fields.buffer.subarray(0, 0);
     if (!fields.consumeTag(tags.value, bodyEnd)) return undefined;
     const end = fields.fieldEnd(bodyEnd);
     if (end !== bodyEnd || end - fields.at > limits.valueBytesMax) return undefined;
-    const value = sliceStored(fields.buffer, fields.at, end);
+    const value = fields.buffer.subarray(fields.at, end);
     fields.at = end;
     return value;
   }
@@ -212,9 +208,9 @@ export class PlainSetReader {
   }
 
   #readString(end: number): ByteString {
-    const bytes = this.#fields.buffer.toString('latin1', this.#fields.at, end);
+    const bytes = readLatin1(this.#fields.buffer, this.#fields.at, end);
     this.#fields.at = end;
-    return bytes as ByteString;
+    return bytes;
   }
 
   /** Like `#readString`, but reuses the earlier string if the bytes match. */

@@ -4,10 +4,10 @@ import type { Item, Items } from '../tree/items.ts';
 import {
   compareKey,
   contentBytesOf,
-  keyBytesOf,
   keyOf,
   type PackedItem,
   unpack,
+  valueBytesOf,
 } from '../tree/packed-item.ts';
 
 export interface KeyEvent {
@@ -40,17 +40,15 @@ export type EventPart = PackedEvent | Removal;
 export class Events implements Iterable<KeyEvent> {
   readonly parts: readonly EventPart[];
   readonly stamp: Stamp | undefined;
+  readonly length: number;
 
   constructor(parts: readonly EventPart[], stamp?: Stamp) {
-    this.parts = parts;
-    // Drop the author metadata of a revision with no events, because snapshots have nowhere to store it.
-    this.stamp = this.length > 0 ? stamp : undefined;
-  }
-
-  get length(): number {
     let length = 0;
-    for (const part of this.parts) length += 'removed' in part ? part.removed.size : 1;
-    return length;
+    for (const part of parts) length += 'removed' in part ? part.removed.size : 1;
+    this.parts = parts;
+    this.length = length;
+    // Drop the author metadata of a revision with no events, because snapshots have nowhere to store it.
+    this.stamp = length > 0 ? stamp : undefined;
   }
 
   /** Total size of the keys and the old and new values. */
@@ -96,20 +94,9 @@ export class Events implements Iterable<KeyEvent> {
     }
     return count;
   }
-
-  *reversed(): Generator<PackedEvent> {
-    for (const part of this.parts.toReversed()) {
-      if (!('removed' in part)) yield part;
-      else {
-        const { removed, expired } = part;
-        for (const previous of removed.packedReversed())
-          yield { item: undefined, previous, expired };
-      }
-    }
-  }
 }
 
-export function keyOfEvent(event: PackedEvent): ByteString {
+function keyOfEvent(event: PackedEvent): ByteString {
   return keyOf(eitherItem(event));
 }
 
@@ -125,7 +112,7 @@ function isBetween(packed: PackedItem, start?: ByteString, end?: ByteString): bo
 function bytesOf(event: PackedEvent): number {
   const { item, previous } = event;
   if (item === undefined || previous === undefined) return contentBytesOf(eitherItem(event));
-  return contentBytesOf(item) + contentBytesOf(previous) - keyBytesOf(item);
+  return contentBytesOf(item) + valueBytesOf(previous);
 }
 
 /** Merges events into one net change per key, ordered by each key's last change. */

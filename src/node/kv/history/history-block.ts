@@ -1,5 +1,5 @@
 import type { Stamp } from '../stamp.ts';
-import type { PackedItem } from '../tree/packed-item.ts';
+import type { EventFields, PackedItem } from '../tree/packed-item.ts';
 import { Page, pageBytesOf, type Slot } from '../tree/page.ts';
 import { type EventPart, Events, type Removal } from './events.ts';
 
@@ -22,6 +22,14 @@ const limits = {
  */
 const absent = -1;
 const expired = -2;
+
+/** What it takes to undo an event. Only the last event of each revision has an `eventStamp`. */
+export interface Undo extends EventFields {
+  readonly page: Page;
+  /** The item that the event replaced, or the new item if the event created its key. */
+  readonly slot: Slot;
+  readonly isCreation: boolean;
+}
 
 /**
  * Holds the events of consecutive revisions, with their items in one off-heap buffer. Append-only, so it can be shared
@@ -87,14 +95,53 @@ export class HistoryBlock {
     const index = revision - this.#first;
     const end = this.#ends[index] ?? 0;
     const parts: EventPart[] = [];
-    for (let at = index === 0 ? 0 : (this.#ends[index - 1] ?? 0); at < end; at += 2) {
+    for (let at = this.#startOf(index); at < end; at += 2) {
       parts.push(this.#partOf(this.#slots[at] as Slot | Removal, this.#slots[at + 1] as Slot));
     }
     return new Events(parts, this.#stamps[index]);
   }
 
+  /** Yields this block's events in the revisions (after, last], newest first, without reading their items. */
+  *undoLog(after: number, last: number): Generator<Undo, void, undefined> {
+    const oldest = Math.max(after + 1 - this.#first, 0);
+    for (let index = Math.min(last, this.last) - this.#first; index >= oldest; index -= 1) {
+      const eventRevision = this.#first + index;
+      let eventStamp = this.#stamps[index];
+      for (let at = this.#startOf(index + 1) - 2; at >= this.#startOf(index); at -= 2) {
+        const item = this.#slots[at] as Slot | Removal;
+        if (!isRemoval(item)) {
+          yield this.#undoOf(item, this.#slots[at + 1] as Slot, eventRevision, eventStamp);
+          eventStamp = undefined;
+          continue;
+        }
+        for (const previous of item.removed.packedReversed()) {
+          yield this.#undoOf(deletionOf(item), previous, eventRevision, eventStamp);
+          eventStamp = undefined;
+        }
+      }
+    }
+  }
+
+  #undoOf(item: Slot, previous: Slot, eventRevision: number, eventStamp: Stamp | undefined): Undo {
+    const isCreation = previous === absent;
+    const slot = isCreation ? item : previous;
+    return {
+      page: this.#page,
+      slot,
+      isCreation,
+      eventRevision,
+      expired: item === expired,
+      eventStamp,
+    };
+  }
+
+  /** The index in `#slots` at which the events of this block's nth revision start. */
+  #startOf(index: number): number {
+    return index === 0 ? 0 : (this.#ends[index - 1] ?? 0);
+  }
+
   #partOf(item: Slot | Removal, previous: Slot): EventPart {
-    if (typeof item === 'object' && 'removed' in item) return item;
+    if (isRemoval(item)) return item;
     return {
       item: item === absent || item === expired ? undefined : this.#page.at(item),
       previous: previous === absent ? undefined : this.#page.at(previous),
@@ -106,7 +153,7 @@ export class HistoryBlock {
     for (const part of events.parts) {
       if ('removed' in part) this.#slots.push(part, absent);
       else {
-        const item = this.#slotOf(part.item, part.expired ? expired : absent);
+        const item = this.#slotOf(part.item, deletionOf(part));
         this.#slots.push(item, this.#slotOf(part.previous, absent));
       }
     }
@@ -121,6 +168,15 @@ export class HistoryBlock {
     if (packed === undefined) return otherwise;
     return pageBytesOf(packed) > this.#page.freeBytes ? packed : this.#page.add(packed);
   }
+}
+
+function isRemoval(slot: Slot | Removal): slot is Removal {
+  return typeof slot === 'object' && 'removed' in slot;
+}
+
+/** The sentinel that stands for the new item of a deleted key. */
+function deletionOf(part: EventPart): number {
+  return part.expired ? expired : absent;
 }
 
 function totalPageBytes({ parts }: Events): number {

@@ -1,9 +1,9 @@
 import { invariant } from '../../../shared/invariant.ts';
 import type { KeyRange } from '../key-range.ts';
-import { type Stamp, timeOf } from '../stamp.ts';
+import { timeOf } from '../stamp.ts';
 import { defaultStateLimits } from '../state-limits.ts';
-import { Events, type PackedEvent } from './events.ts';
-import { HistoryBlock } from './history-block.ts';
+import { Events } from './events.ts';
+import { HistoryBlock, type Undo } from './history-block.ts';
 
 /** Everything that one revision changed. */
 export interface RevisionChange {
@@ -36,9 +36,16 @@ export interface HistoryState extends Omit<History, 'since'> {
   bytesUpTo?(revision: number): number;
 }
 
-export function noHistory(revision: number): HistoryState {
+/** A history that a snapshot can store. */
+export interface HistoryView extends HistoryState {
+  /** Yields the events, newest first. */
+  undoLog(): IterableIterator<Undo>;
+}
+
+export function noHistory(revision: number): HistoryView {
   const eventsAt = () => new Events([]);
-  return { compactedRevision: revision, compaction: 0, revision, events: 0, eventsAt };
+  const undoLog = () => [].values();
+  return { compactedRevision: revision, compaction: 0, revision, events: 0, eventsAt, undoLog };
 }
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
@@ -178,14 +185,18 @@ export class RecentChanges implements History {
   }
 
   /** Returns a view of the changes after `compactedRevision`, which must still be available. */
-  state(compactedRevision = this.sharedRevision): HistoryState {
+  state(compactedRevision = this.sharedRevision): HistoryView {
+    const newest = this.#revision;
     const blocks = this.#blocks.filter(({ last }) => last > compactedRevision);
     return {
       compactedRevision,
       compaction: this.#compaction,
-      revision: this.#revision,
+      revision: newest,
       events: blocks.reduce((sum, block) => sum + block.eventsAfter(compactedRevision), 0),
       eventsAt: (revision) => eventsIn(blocks, revision),
+      *undoLog() {
+        for (const block of blocks.toReversed()) yield* block.undoLog(compactedRevision, newest);
+      },
       bytesUpTo: (revision) =>
         blocks.reduce((sum, { last, bytes }) => (last <= revision ? sum + bytes : sum), 0),
     };
@@ -258,23 +269,4 @@ export function revisionAt(
     }
   }
   return found;
-}
-
-export interface Undo {
-  readonly revision: number;
-  readonly event: PackedEvent;
-  /** The revision's author metadata. Set only on the first undo record of each revision. */
-  readonly stamp: Stamp | undefined;
-}
-
-/** Yields the history's events newest first, as the undo records that a snapshot stores. */
-export function* buildUndoLog(history: HistoryState): Generator<Undo> {
-  for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
-    const events = history.eventsAt(revision);
-    let { stamp } = events;
-    for (const event of events.reversed()) {
-      yield { revision, event, stamp };
-      stamp = undefined;
-    }
-  }
 }

@@ -1,9 +1,9 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type { PastReader } from '../transaction.ts';
 import type { Items } from '../tree/items.ts';
-import { pack } from '../tree/packed-item.ts';
-import { keyOfEvent } from './events.ts';
-import { buildUndoLog, type RecentChanges, type Undo } from './history.ts';
+import { keyOf, pack } from '../tree/packed-item.ts';
+import type { RecentChanges } from './history.ts';
+import type { Undo } from './history-block.ts';
 
 const limits = {
   /** Number of past revisions cached, so that paginated reads do not rebuild the view for every page. */
@@ -41,14 +41,15 @@ export class PastViews {
     const view = this.#views.find((each) => each.revision === revision) ?? {
       revision,
       items: present.clone(),
-      toUndo: buildUndoLog(history.state(revision)),
+      toUndo: history.state(revision).undoLog(),
       isComplete: false,
     };
     track?.(view.items);
     this.#keep(view);
     for (let next = view.toUndo.next(); !next.done; next = view.toUndo.next()) {
-      const { event } = next.value;
-      view.items.write(keyOfEvent(event), event.previous);
+      const { page, slot, isCreation } = next.value;
+      const packed = page.at(slot);
+      view.items.write(keyOf(packed), isCreation ? undefined : packed);
       yield;
     }
     view.isComplete = true;

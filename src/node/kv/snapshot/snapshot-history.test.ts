@@ -95,7 +95,10 @@ describe('the history', () => {
     const store = raiseVersion(new Store());
     run(store, [{ timeMs: 0, commands: [set('1'), set('2')] }]);
     const state = store.state();
-    const history = { ...state.history, eventsAt: (at: number) => state.history.eventsAt(3 - at) };
+    const swapped = [...state.history.undoLog()]
+      .reverse()
+      .map((undo, at) => ({ ...undo, eventRevision: 2 - at }));
+    const history = { ...state.history, undoLog: () => swapped.values() };
     const bytes = Buffer.concat([...encodeSnapshot({ ...state, history })]);
     for (const mode of ['load', 'verify'] as const) {
       expect(() => new SnapshotReader(2, mode).push(bytes)).toThrow('is an invalid event');

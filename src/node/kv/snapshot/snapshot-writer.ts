@@ -2,10 +2,10 @@ import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import type { ClientSession, CompletedRequest } from '../client-sessions.ts';
-import { keyOfEvent } from '../history/events.ts';
-import { buildUndoLog, type Undo } from '../history/history.ts';
-import { varintBytes, writeBytes, writeVarint } from '../protobuf-fields.ts';
+import type { Undo } from '../history/history-block.ts';
+import { varintBytes, writeVarint } from '../protobuf-fields.ts';
 import { toSpansMessage } from '../retention/leased-spans.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import { cloneView, type StateView, type StoreView } from '../store-state.ts';
@@ -13,8 +13,13 @@ import { toBackupSubjects, toSubjectsMessage } from '../subjects.ts';
 import { leavesOf } from '../tree/item-tree.ts';
 import type { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
-import { eventFieldsBytesMax, noItem, pack, writeEventFields } from '../tree/packed-item.ts';
-import { bytesOfSlots, type Page } from '../tree/page.ts';
+import {
+  eventFieldsBytesMax,
+  numbersBytesMax,
+  writeEventFields,
+  writeNoItem,
+} from '../tree/packed-item.ts';
+import { bytesOfSlots, itemBytesOf, type Page } from '../tree/page.ts';
 import { toOutcomeMessage } from './snapshot-outcome.ts';
 
 const { SnapshotRecord } = mokv.v1;
@@ -27,6 +32,9 @@ const limits = {
   /** A client with more cached responses than this is split across records. */
   requestsPerRecord: 64,
 } as const;
+
+/** Upper bound on the size of a key packed with `noItem`. */
+const noItemBytesMax = sizes.keyBytesMax + numbersBytesMax;
 
 /** The encoded protobuf field tags for SnapshotRecord.staged and StagedKey.expires_at_ms. */
 const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
@@ -98,7 +106,7 @@ export function* drainSnapshot(
       if (chunks.hasFullChunk) yield* chunks.full();
     }
   }
-  for (const undo of buildUndoLog(state.history)) {
+  for (const undo of state.history.undoLog()) {
     chunks.addEvent(undo);
     if (chunks.hasFullChunk) yield* chunks.full();
   }
@@ -223,12 +231,16 @@ class ChunkBuilder {
     this.#end(writeVarint(chunk, at, expiresAtMs));
   }
 
-  addEvent({ revision, event, stamp }: Undo): void {
-    const packed = event.previous ?? pack(keyOfEvent(event), noItem);
-    this.#reserve(packed.length + eventFieldsBytesMax);
-    const fields = { eventRevision: revision, expired: event.expired, eventStamp: stamp };
-    const itemEnd = writeBytes(this.#chunk, this.#used + lengthBytes, packed);
-    this.#end(writeEventFields(this.#chunk, itemEnd, fields));
+  addEvent(undo: Undo): void {
+    const { page, slot, isCreation } = undo;
+    const bytes = isCreation ? noItemBytesMax : itemBytesOf(slot);
+    this.#reserve(bytes + eventFieldsBytesMax);
+    const chunk = this.#chunk;
+    const start = this.#used + lengthBytes;
+    const itemEnd = isCreation
+      ? writeNoItem(chunk, page.copyKey(slot, chunk, start))
+      : page.copyItem(slot, chunk, start);
+    this.#end(writeEventFields(chunk, itemEnd, undo));
   }
 
   *full(): Generator<Uint8Array, void, undefined> {

@@ -4,11 +4,13 @@ import {
   insertItem,
   itemAt,
   lowerBound,
+  moveToNewPage,
   removeItems,
   replaceItem,
   takeItems,
 } from './leaf-items.ts';
 import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
+import { bytesOfSlots, type Slot } from './page.ts';
 import {
   add,
   childAt,
@@ -25,6 +27,7 @@ import {
   splitChild,
   subtract,
   summaryOf,
+  summaryOfShape,
   type TreeNode,
 } from './tree-node.ts';
 
@@ -38,16 +41,27 @@ export function leafFor(root: TreeNode, key: ByteString): TreeNode {
   return node;
 }
 
-/**
- * Updates the size totals on the path to a key after its value changes length. The nodes are modified in place, so they
- * must not be shared with another copy of the tree.
- */
-export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summary): void {
-  node.bytes += to.bytes - from.bytes;
-  node.memoryBytes += to.memoryBytes - from.memoryBytes;
-  node.heapBytes += to.heapBytes - from.heapBytes;
-  node.legacyBytes += to.legacyBytes - from.legacyBytes;
-  if (!isLeaf(node)) resize(childAt(node, findChildIndex(node, key)), key, from, to);
+/** Where a key is, or would be inserted. Valid until the tree is next modified. */
+export interface Position {
+  readonly key: ByteString;
+  readonly fingerprint: string;
+  /** The index of the child to follow at each depth. */
+  readonly path: readonly number[];
+  readonly leaf: TreeNode;
+  /** The key's index in the leaf, or -1 if the key does not exist. */
+  readonly index: number;
+}
+
+export function locate(root: TreeNode, key: ByteString): Position {
+  const path: number[] = [];
+  let leaf = root;
+  while (!isLeaf(leaf)) {
+    const index = findChildIndex(leaf, key);
+    path.push(index);
+    leaf = childAt(leaf, index);
+  }
+  const fingerprint = fingerprintOf(key);
+  return { key, fingerprint, path, leaf, index: findItemIndex(leaf, key, fingerprint) };
 }
 
 /** Returns the number of keys that sort before `key`. */
@@ -106,25 +120,43 @@ export function firstExpiring(node: TreeNode): PackedItem | undefined {
   if (firstExpiryMs === emptySummary.firstExpiryMs) return undefined;
   const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
   if (child !== undefined) return firstExpiring(child);
-  const index = node.slots.findIndex((slot) => node.page.expiryAt(slot) === firstExpiryMs);
+  const index = node.slots.findIndex(
+    (slot) => node.page.shapeAt(slot).expiresAtMs === firstExpiryMs,
+  );
   return itemAt(node, index);
 }
 
 /** The state of a write as it descends to its leaf, including the results needed to update the ancestor nodes. */
 interface Write {
-  readonly key: ByteString;
+  readonly position: Position;
   readonly packed: PackedItem | undefined;
   readonly added: Summary;
   removed: Summary;
   /** Whether the key was appended at the right edge of the subtree, which indicates sequential inserts. */
   isLast: boolean;
+  hasSplit: boolean;
 }
 
 /** Sets a key's item, or removes the key if `packed` is undefined. Returns the new root. */
-export function write(root: TreeNode, key: ByteString, packed: PackedItem | undefined): TreeNode {
+export function write(
+  root: TreeNode,
+  position: Position,
+  packed: PackedItem | undefined,
+): TreeNode {
   const added = packed === undefined ? emptySummary : summaryOf(packed);
-  const change: Write = { key, packed, added, removed: emptySummary, isLast: false };
-  writeBelow(root, change);
+  const change: Write = {
+    position,
+    packed,
+    added,
+    removed: emptySummary,
+    isLast: false,
+    hasSplit: false,
+  };
+  writeBelow(root, 0, change);
+  // Sorted inserts will fill the new leaf like the one before it, so allocate its page once instead of growing it in
+  // steps. Only the last leaf of a tree has this much spare capacity.
+  if (change.isLast && change.hasSplit)
+    moveToNewPage(leafFor(root, position.key), bytesOfSlots(position.leaf.slots));
   return rebalanceRoot(root, change.isLast);
 }
 
@@ -152,27 +184,29 @@ function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): v
   add(branch, leaf);
 }
 
-function writeBelow(node: TreeNode, change: Write): void {
+function writeBelow(node: TreeNode, depth: number, change: Write): void {
   if (isLeaf(node)) writeToLeaf(node, change);
   else {
-    const index = findChildIndex(node, change.key);
+    const index = change.position.path[depth] as number;
     const child = ensureOwnedChild(node, index);
-    writeBelow(child, change);
+    writeBelow(child, depth + 1, change);
     const { isLast } = change;
     change.isLast &&= index === node.separators.length;
     if (change.packed === undefined) rebalanceChild(node, index);
-    else if (isTooWide(child)) splitChild(node, index, isLast);
+    else if (isTooWide(child)) {
+      splitChild(node, index, isLast);
+      change.hasSplit = true;
+    }
   }
   add(node, change.added);
   subtract(node, change.removed);
 }
 
 function writeToLeaf(leaf: TreeNode, change: Write): void {
-  const { key, packed } = change;
-  const fingerprint = fingerprintOf(key);
-  const index = findItemIndex(leaf, key, fingerprint);
+  const { packed } = change;
+  const { key, fingerprint, index } = change.position;
   if (index !== -1) {
-    change.removed = summaryOf(itemAt(leaf, index));
+    change.removed = summaryOfShape(leaf.page.shapeAt(leaf.slots[index] as Slot));
     if (packed === undefined) removeItems(leaf, [index]);
     else replaceItem(leaf, index, packed);
   } else if (packed !== undefined) {

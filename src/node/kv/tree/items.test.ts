@@ -4,6 +4,7 @@ import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys
 import { seededRandom } from '../../../shared/random.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
 import type { ItemEntry } from './item-range.ts';
+import { leavesOf } from './item-tree.ts';
 import { type Item, Items } from './items.ts';
 import { KeyRecord } from './key-record.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
@@ -56,7 +57,7 @@ describe('items', () => {
   it('are drained from a clone completely and in order, leaving the original unchanged', () => {
     const items = new Items();
     const keys = Array.from({ length: 3 * places }, (_, at) => keyAt(at));
-    for (const key of keys) items.put(key, itemOf(Math.random), undefined);
+    for (const key of keys) items.put(items.lookUp(key), itemOf(Math.random));
     const clone = items.clone();
     const left = new Set<number>();
     const drained = Array.from(
@@ -68,10 +69,24 @@ describe('items', () => {
     expect([left.size > 3, clone.size]).toEqual([true, 0]);
   });
 
+  it('leave at most one leaf of spare capacity after sorted inserts, even if cloned meanwhile', () => {
+    const items = new Items();
+    const item = itemOf(() => 0.5);
+    for (let at = 0; at < 2000; at += 1) {
+      items.put(items.lookUp(keyAt(at)), item);
+      items.clone();
+    }
+    const freeBytes = [...leavesOf(items.root, {})].reduce(
+      (sum, { page }) => sum + page.freeBytes,
+      0,
+    );
+    expect(freeBytes).toBeLessThanOrEqual(64 * pack(keyAt(0), item).length);
+  });
+
   it('find leased keys without scanning the whole tree', () => {
     const items = new Items();
     for (let at = 0; at < places; at += 1) {
-      items.put(keyAt(at), { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : 0 }, undefined);
+      items.put(items.lookUp(keyAt(at)), { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : 0 });
     }
     using read = vi.spyOn(Page.prototype, 'at');
     expect([...items.leased()]).toEqual([[keyAt(4000), 1]]);
@@ -157,7 +172,7 @@ function write(
     const item = type === 'thin' ? undefined : itemOf(random);
     model[at] = item;
     if (item === undefined) items.write(keyAt(at), undefined);
-    else items.put(keyAt(at), item, items.lookUp(keyAt(at)));
+    else items.put(items.lookUp(keyAt(at)), item);
   }
 }
 

@@ -10,9 +10,10 @@ import {
   firstExpiring,
   leafFor,
   leavesOf,
+  locate,
+  type Position,
   pick,
   rank,
-  resize,
   type Walk,
   write,
 } from './item-tree.ts';
@@ -40,7 +41,6 @@ import {
   ensureOwned,
   footprintOfSummary,
   type Summary,
-  summaryOf,
   type TreeNode,
   widthInOrder,
 } from './tree-node.ts';
@@ -64,12 +64,11 @@ export interface ItemsView {
   count(start: ByteString, end: ByteString | undefined): number;
 }
 
-/** A lookup result: the item, unpacked and packed, and its location in the tree. */
-export interface Stored {
-  readonly item: Item;
-  readonly packed: PackedItem;
-  readonly leaf: TreeNode;
-  readonly index: number;
+/** A key's position in the tree and, if the key exists, its item, unpacked and packed. */
+export interface Lookup {
+  readonly position: Position;
+  readonly item: Item | undefined;
+  readonly packed: PackedItem | undefined;
 }
 
 /** A sorted map from keys to items. It must not be modified during iteration; iterate over a clone instead. */
@@ -132,31 +131,27 @@ export class Items implements ItemsView {
    * Finds a key's item and its position in the tree. Pass the result to `put` to avoid a second lookup. The result is
    * valid until the tree is next modified.
    */
-  lookUp(key: ByteString): Stored | undefined {
-    const leaf = leafFor(this.#root, key);
-    const index = findItemIndex(leaf, key);
-    if (index === -1) return undefined;
-    const packed = this.#complete(itemAt(leaf, index));
-    return { item: unpack(packed), packed, leaf, index };
+  lookUp(key: ByteString): Lookup {
+    const position = locate(this.#root, key);
+    const { leaf, index } = position;
+    const packed = index === -1 ? undefined : this.#complete(itemAt(leaf, index));
+    return { position, item: packed && unpack(packed), packed };
   }
 
   /** Sets a key's item, given the result of `lookUp`, and returns the packed item. */
-  put(key: ByteString, item: Item, before: Stored | undefined): PackedItem {
+  put({ position, item: before }: Lookup, item: Item): PackedItem {
+    const { key, leaf, index } = position;
     const packed = pack(key, item);
-    // If this tree owns the leaf (no clone shares it), it also owns the leaf's ancestors, so all can be updated in
-    // place.
+    // The ancestors need no update if no clone shares the leaf and its totals stay the same.
     const isInPlace =
-      before?.leaf.owner === this.#owner &&
-      before.item.expiresAtMs === item.expiresAtMs &&
-      before.item.leaseId === item.leaseId;
-    if (!isInPlace) this.write(key, packed);
-    else {
-      replaceItem(before.leaf, before.index, packed);
-      const { value, stamp } = before.item;
-      if (item.value.length !== value.length || item.stamp?.length !== stamp?.length) {
-        resize(this.#root, key, summaryOf(before.packed), summaryOf(packed));
-      }
-    }
+      before !== undefined &&
+      leaf.owner === this.#owner &&
+      before.expiresAtMs === item.expiresAtMs &&
+      before.leaseId === item.leaseId &&
+      before.value.length === item.value.length &&
+      before.stamp?.length === item.stamp?.length;
+    if (isInPlace) replaceItem(leaf, index, packed);
+    else this.writeAt(position, packed);
     return packed;
   }
 
@@ -225,7 +220,12 @@ export class Items implements ItemsView {
 
   /** Sets a key's item, or removes the key if `packed` is undefined. */
   write(key: ByteString, packed: PackedItem | undefined): void {
-    this.#root = write(ensureOwned(this.#root, this.#owner), key, packed);
+    this.writeAt(locate(this.#root, key), packed);
+  }
+
+  /** Like `write`, for a position from `lookUp`. */
+  writeAt(position: Position, packed: PackedItem | undefined): void {
+    this.#root = write(ensureOwned(this.#root, this.#owner), position, packed);
   }
 
   /** Appends a whole leaf. Its keys must sort after all existing keys. */

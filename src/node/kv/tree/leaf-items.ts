@@ -1,8 +1,11 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { readLatin1, writeLatin1 } from '../latin1.ts';
 import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from './page.ts';
 
 const limits = {
+  /** Maximum items per leaf, and children per branch. */
+  widthMax: 64,
   /**
    * Capacity of a growing leaf's page (item buffer), as a multiple of its items' size. A lower factor means more
    * copying.
@@ -21,6 +24,10 @@ const limits = {
 } as const;
 
 export const pageWasteMax = limits.wasteMax;
+export const { widthMax, growth: pageGrowth } = limits;
+
+/** Buffer for editing a leaf's fingerprints. A leaf has one item too many before it is split. */
+const scratch = Buffer.allocUnsafeSlow(widthMax + 1);
 
 /** A leaf's items, sorted by key. Only the leaf's copy-on-write owner may modify them. */
 export interface LeafItems {
@@ -72,7 +79,8 @@ export function insertItem(
   packed: PackedItem,
   fingerprint: string,
 ): void {
-  const slot = addToPage(leaf, packed);
+  // Leave no room for more items than the leaf can hold.
+  const slot = addToPage(leaf, packed, Math.min(limits.growth, widthMax / leaf.slots.length));
   leaf.slots.splice(index, 0, slot);
   leaf.fingerprints = spliced(leaf.fingerprints, index, index, fingerprint);
 }
@@ -80,7 +88,7 @@ export function insertItem(
 /** Replaces the item at `index`. The new item must have the same key. */
 export function replaceItem(leaf: LeafItems, index: number, packed: PackedItem): void {
   if (leaf.page.overwrite(leaf.slots[index] as Slot, packed, leaf.owner)) return;
-  const slot = addToPage(leaf, packed);
+  const slot = addToPage(leaf, packed, limits.growth);
   leaf.slots[index] = slot;
   shrinkIfSparse(leaf);
 }
@@ -109,8 +117,11 @@ export function createLeafItems(owner: Owner, items: readonly PackedItem[]): Lea
   return { owner, page, slots: items.map((packed) => page.add(packed)), fingerprints };
 }
 
-/** Removes the items at indexes [from, to) and returns them, copied into a new buffer. */
-export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems {
+/**
+ * Removes the items at indexes [from, to) and returns them, copied into a new buffer. If `growth` is given, both
+ * parts get buffers of that many times their size.
+ */
+export function takeItems(leaf: LeafItems, from: number, to: number, growth?: number): LeafItems {
   const { owner, page, slots, fingerprints } = leaf;
   const taken = {
     owner,
@@ -118,16 +129,17 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
     slots: slots.slice(from, to),
     fingerprints: fingerprints.slice(from, to),
   };
-  moveToNewPage(taken, 0);
+  moveToNewPage(taken, 0, growth);
   leaf.slots = slots.toSpliced(from, to - from);
   leaf.fingerprints = spliced(fingerprints, from, to, '');
-  shrinkIfSparse(leaf);
+  if (growth === undefined) shrinkIfSparse(leaf);
+  else moveToNewPage(leaf, 0, growth);
   return taken;
 }
 
 /** Appends the items of `next`, which is not modified. */
 export function addItems(leaf: LeafItems, next: LeafItems): void {
-  ensureCapacity(leaf, bytesOfSlots(next.slots));
+  ensureCapacity(leaf, bytesOfSlots(next.slots), limits.growth);
   leaf.slots = leaf.slots.concat(leaf.page.addFrom(next.page, next.slots));
   leaf.fingerprints = spliced(next.fingerprints, 0, 0, leaf.fingerprints);
 }
@@ -141,13 +153,13 @@ export function moveToNewPage(leaf: LeafItems, freeBytes: number, growth = 1): v
 }
 
 /** Adds the item to the page. May reallocate the page and replace `leaf.slots`. */
-function addToPage(leaf: LeafItems, packed: PackedItem): Slot {
-  ensureCapacity(leaf, pageBytesOf(packed));
+function addToPage(leaf: LeafItems, packed: PackedItem, growth: number): Slot {
+  ensureCapacity(leaf, pageBytesOf(packed), growth);
   return leaf.page.add(packed);
 }
 
-function ensureCapacity(leaf: LeafItems, bytes: number): void {
-  if (leaf.page.freeBytes < bytes) moveToNewPage(leaf, bytes, limits.growth);
+function ensureCapacity(leaf: LeafItems, bytes: number, growth: number): void {
+  if (leaf.page.freeBytes < bytes) moveToNewPage(leaf, bytes, growth);
 }
 
 function shrinkIfSparse(leaf: LeafItems): void {
@@ -157,9 +169,12 @@ function shrinkIfSparse(leaf: LeafItems): void {
 }
 
 /**
- * Replaces the characters in [from, to) with `inserted`. Uses `join` to get one flat string, because with `+` V8 would
+ * Replaces the characters in [from, to) with `inserted`. Uses a buffer to get one flat string, because with `+` V8 would
  * keep a tree of five string objects.
  */
 function spliced(text: string, from: number, to: number, inserted: string): string {
-  return [text.slice(0, from), inserted, text.slice(to)].join('');
+  writeLatin1(scratch, 0, text);
+  scratch.copyWithin(from + inserted.length, to, text.length);
+  writeLatin1(scratch, from, inserted);
+  return readLatin1(scratch, 0, text.length + inserted.length - (to - from));
 }

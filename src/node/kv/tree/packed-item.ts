@@ -6,6 +6,7 @@ import {
   stringBytesMax,
   stringOf,
 } from '../../../shared/keys/stored-bytes.ts';
+import { readLatin1 } from '../latin1.ts';
 import {
   lengthDelimitedBytes,
   writeByteString,
@@ -83,7 +84,8 @@ const scratch = Buffer.allocUnsafeSlow(stringBytesMax + overheadBytes);
 export function pack(key: ByteString, item: Item): PackedItem {
   const { value } = item;
   if (key.length + value.length <= stringBytesMax) {
-    return copySlice(scratch, 0, writeItem(scratch, key, item)) as PackedItem;
+    const end = writeItem(scratch, key, item);
+    if (end <= stringBytesMax) return readLatin1(scratch, 0, end) as PackedItem;
   }
   const contentBytes = lengthDelimitedBytes(key.length) + lengthDelimitedBytes(value.length);
   const packed: StoredBytes = Buffer.allocUnsafeSlow(
@@ -118,6 +120,11 @@ export function writeNumbers(buffer: Buffer, start: number, item: Omit<Item, 'va
   // proto3 omits zero values.
   if (expiresAtMs > 0) end = writeNumber(buffer, end, tags.expiresAtMs, expiresAtMs);
   return leaseId > 0 ? writeNumber(buffer, end, tags.leaseId, leaseId) : end;
+}
+
+/** Completes a record whose key field ends at `at` with the fields of `noItem`, and returns the end offset. */
+export function writeNoItem(chunk: Buffer, at: number): number {
+  return writeNumbers(chunk, writeByteString(chunk, at, tags.value, noItem.value), noItem);
 }
 
 /** Appends the event fields to the record that ends at `at`, and returns the new end offset. */
@@ -168,7 +175,7 @@ export interface ItemRecord extends EventFields {
   readonly item: Omit<Item, 'value'>;
 }
 
-interface EventFields {
+export interface EventFields {
   /** The event's revision, or 0 if the record holds a key instead of an event. */
   readonly eventRevision: number;
   readonly expired: boolean;
@@ -211,17 +218,22 @@ export function compareKey(packed: PackedItem, key: ByteString): number {
   return length - key.length;
 }
 
-/** Like `compareKey`, for an item at offset `start` in a page. The key length varint is one or two bytes. */
+/** Like `compareKey`, for an item at offset `start` in a page. */
 export function compareKeyAt(page: Buffer, start: number, key: ByteString): number {
-  const first = page[start + 1] as number;
-  const length = first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
-  const keyStart = start + (first < 128 ? 2 : 3);
+  const length = keyBytesAt(page, start);
+  const keyStart = start + (length < 128 ? 2 : 3);
   const shorter = Math.min(length, key.length);
   for (let offset = 0; offset < shorter; offset += 1) {
     const difference = (page[keyStart + offset] as number) - key.charCodeAt(offset);
     if (difference !== 0) return difference;
   }
   return length - key.length;
+}
+
+/** Like `keyBytesOf`, for an item at offset `start` in a page. The key length varint is one or two bytes. */
+export function keyBytesAt(page: Buffer, start: number): number {
+  const first = page[start + 1] as number;
+  return first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
 }
 
 /** Returns a one-character hash of a key. Lookups in a B+ tree leaf scan these hashes before comparing full keys. */
@@ -247,7 +259,7 @@ export function hasKey(packed: PackedItem, key: ByteString): boolean {
   return keyBytesOf(packed) === key.length && compareKey(packed, key) === 0;
 }
 
-export function keyBytesOf(packed: PackedItem): number {
+function keyBytesOf(packed: PackedItem): number {
   at = 0;
   return readLength(packed);
 }
@@ -259,6 +271,11 @@ export function contentBytesOf(packed: PackedItem): number {
   return keyBytes + readLength(packed);
 }
 
+export function valueBytesOf(packed: PackedItem): number {
+  skipKey(packed);
+  return readLength(packed);
+}
+
 /** Returns the encoded key and value fields. */
 export function contentFieldsOf(packed: PackedItem): StoredBytes {
   skipContent(packed);
@@ -267,14 +284,11 @@ export function contentFieldsOf(packed: PackedItem): StoredBytes {
 
 /** Reads `expiresAtMs` without unpacking the item. */
 export function expiryOf(packed: PackedItem): number {
-  skipRevisions(packed);
-  return readNumber(packed, tags.expiresAtMs);
+  return shapeOf(packed).expiresAtMs;
 }
 
 export function leaseIdOf(packed: PackedItem): number {
-  skipRevisions(packed);
-  skipNumber(packed, tags.expiresAtMs);
-  return readNumber(packed, tags.leaseId);
+  return shapeOf(packed).leaseId;
 }
 
 /** The item properties needed to compute subtree totals. */
@@ -290,7 +304,11 @@ export function shapeOf(packed: PackedItem): ItemShape {
   const valueBytes = readLength(packed);
   at += valueBytes;
   const stampBytes = readStampLength(packed);
-  const expiresAtMs = expiryOf(packed);
+  at += stampBytes;
+  skipNumber(packed, tags.createRevision);
+  skipNumber(packed, tags.modRevision);
+  skipNumber(packed, tags.version);
+  const expiresAtMs = readNumber(packed, tags.expiresAtMs);
   return {
     keyBytes,
     valueBytes,
@@ -298,16 +316,6 @@ export function shapeOf(packed: PackedItem): ItemShape {
     expiresAtMs,
     leaseId: readNumber(packed, tags.leaseId),
   };
-}
-
-/** Skips the key, value, author metadata, revisions and version. */
-function skipRevisions(packed: PackedItem): void {
-  skipContent(packed);
-  const stampBytes = readStampLength(packed);
-  at += stampBytes;
-  skipNumber(packed, tags.createRevision);
-  skipNumber(packed, tags.modRevision);
-  skipNumber(packed, tags.version);
 }
 
 function skipContent(packed: PackedItem): void {

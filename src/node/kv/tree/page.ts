@@ -1,7 +1,18 @@
 import { lengthBytes, writeLength } from '../../../api/record-splitter.ts';
 import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
+import { readLatin1, writeLatin1 } from '../latin1.ts';
+import { lengthDelimitedBytes, writeByteString, writeBytes } from '../protobuf-fields.ts';
 import { KeyRecord } from './key-record.ts';
-import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
+import {
+  compareKey,
+  compareKeyAt,
+  type ItemShape,
+  keyBytesAt,
+  keyOf,
+  type PackedItem,
+  shapeOf,
+  tags,
+} from './packed-item.ts';
 
 const limits = {
   /**
@@ -10,6 +21,8 @@ const limits = {
    */
   lengthBits: 11,
 } as const;
+
+const lengthMask = (1 << limits.lengthBits) - 1;
 
 /**
  * An item's offset and length in a page, or the item itself. Large items keep their own Buffer to avoid costly copies.
@@ -62,7 +75,7 @@ export class Page {
   at(slot: Slot): PackedItem {
     if (typeof slot !== 'number') return slot;
     const start = startOf(slot);
-    return this.#bytes.toString('latin1', start, start + lengthOf(slot)) as PackedItem;
+    return readLatin1(this.#bytes, start, start + lengthOf(slot)) as PackedItem;
   }
 
   /** Compares the item's key with `key` in byte order. */
@@ -76,17 +89,31 @@ export class Page {
     else into.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
   }
 
-  /** Returns the item's `expiresAtMs`. */
-  expiryAt(slot: Slot): number {
-    if (typeof slot !== 'number') return expiryOf(slot);
+  /** The result is valid until the next call, on any page. */
+  shapeAt(slot: Slot): ItemShape {
+    if (typeof slot !== 'number') return shapeOf(slot);
     this.read(slot, record);
-    return record.expiresAtMs;
+    return record;
+  }
+
+  /** Copies the item to `target` and returns the end offset. */
+  copyItem(slot: Slot, target: Buffer, at: number): number {
+    if (typeof slot !== 'number') return writeBytes(target, at, slot);
+    return at + this.#bytes.copy(target, at, startOf(slot), startOf(slot) + lengthOf(slot));
+  }
+
+  /** Like `copyItem`, for only the key field. */
+  copyKey(slot: Slot, target: Buffer, at: number): number {
+    if (typeof slot !== 'number') return writeByteString(target, at, tags.key, keyOf(slot));
+    const start = startOf(slot);
+    const end = start + lengthDelimitedBytes(keyBytesAt(this.#bytes, start));
+    return at + this.#bytes.copy(target, at, start, end);
   }
 
   /** The page must have room for `pageBytesOf(packed)`. */
   add(packed: PackedItem): Slot {
     if (typeof packed !== 'string') return packed;
-    this.#bytes.write(packed, this.#used, 'latin1');
+    writeLatin1(this.#bytes, this.#used, packed);
     return this.#allocate(packed.length);
   }
 
@@ -94,12 +121,17 @@ export class Page {
   overwrite(slot: Slot, packed: PackedItem, owner: Owner): boolean {
     if (owner !== this.#owner || typeof slot !== 'number') return false;
     if (typeof packed !== 'string' || lengthOf(slot) !== packed.length) return false;
-    this.#bytes.write(packed, startOf(slot), 'latin1');
+    writeLatin1(this.#bytes, startOf(slot), packed);
     return true;
   }
 
   /** Copies items from another page and returns their new slots. */
   addFrom(source: Page, slots: readonly Slot[]): Slot[] {
+    // A page that has only grown has no gaps to close.
+    if (this.#used === 0 && bytesOfSlots(slots) === source.#used) {
+      this.#used = source.#bytes.copy(this.#bytes, 0, 0, source.#used);
+      return slots.slice();
+    }
     // Gather the items in the scratch buffer, because copying within a buffer is much cheaper than copying between
     // buffers.
     if (scratch.length < 2 * source.capacity) scratch = Buffer.allocUnsafeSlow(2 * source.capacity);
@@ -164,6 +196,10 @@ export function bytesOfSlots(slots: readonly Slot[]): number {
   return bytes;
 }
 
+export function itemBytesOf(slot: Slot): number {
+  return typeof slot === 'number' ? lengthOf(slot) : slot.length;
+}
+
 export function slotAt(start: number, length: number): number {
   return (start << limits.lengthBits) | length;
 }
@@ -173,5 +209,5 @@ function startOf(slot: number): number {
 }
 
 function lengthOf(slot: number): number {
-  return slot & (2 ** limits.lengthBits - 1);
+  return slot & lengthMask;
 }

@@ -1,13 +1,11 @@
 import { invariant } from '../../../shared/invariant.ts';
 import { type ByteString, copyOf } from '../../../shared/keys/byte-string.ts';
 import { itemFootprint, type StoreFootprint } from '../footprint.ts';
-import { addItems, itemAt, type LeafItems, moveToNewPage, takeItems } from './leaf-items.ts';
+import { addItems, itemAt, type LeafItems, pageGrowth, takeItems, widthMax } from './leaf-items.ts';
 import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.ts';
 import { noPage, type Owner } from './page.ts';
 
 const limits = {
-  /** Maximum items per leaf and children per branch. */
-  widthMax: 64,
   /** Entries kept in the left node when a split is caused by sequential inserts. */
   widthInOrder: 56,
   /** A node with fewer entries is merged with a sibling, if they fit in one node. */
@@ -53,9 +51,7 @@ const none: never[] = [];
 export function createLeaf(items: LeafItems, summary?: Summary): TreeNode {
   const leaf = createNode(summary ?? emptySummary, items, none, none);
   if (summary !== undefined) return leaf;
-  for (let index = 0; index < leaf.slots.length; index += 1) {
-    add(leaf, summaryOf(itemAt(leaf, index)));
-  }
+  for (const slot of leaf.slots) add(leaf, summaryOfShape(leaf.page.shapeAt(slot)));
   return leaf;
 }
 
@@ -182,7 +178,7 @@ export function subtract(node: TreeNode, part: Summary): void {
   let firstMs = never;
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
   for (const slot of node.slots) {
-    firstMs = Math.min(firstMs, node.page.expiryAt(slot) || never);
+    firstMs = Math.min(firstMs, node.page.shapeAt(slot).expiresAtMs || never);
     // Stop early if a remaining item has the node's previous earliest expiry time, since no item can expire sooner.
     // Ties are common, because keys written in one batch often expire together.
     if (firstMs === part.firstExpiryMs) break;
@@ -197,13 +193,13 @@ function widthOf(node: TreeNode): number {
 export const { widthInOrder } = limits;
 
 export function isTooWide(node: TreeNode): boolean {
-  return widthOf(node) > limits.widthMax;
+  return widthOf(node) > widthMax;
 }
 
 /** Splits a writable child in two. Set `isInOrder` if the child overflowed through an append. */
 export function splitChild(branch: TreeNode, index: number, isInOrder: boolean): void {
   const left = childAt(branch, index);
-  const at = isInOrder ? limits.widthInOrder : limits.widthMax / 2;
+  const at = isInOrder ? limits.widthInOrder : widthMax / 2;
   const [separator, right] = isLeaf(left) ? splitLeaf(left, at, isInOrder) : splitBranch(left, at);
   invariant(separator !== undefined, 'splitting an overfull node must produce a separator');
   subtract(left, right);
@@ -224,9 +220,8 @@ export function insertChild(
 type Split = readonly [separator: ByteString | undefined, right: TreeNode];
 
 function splitLeaf(leaf: TreeNode, at: number, isInOrder: boolean): Split {
-  const right = createLeaf(takeItems(leaf, at, leaf.slots.length));
-  // With sequential inserts the left leaf will not grow again, so drop its spare capacity.
-  if (isInOrder) moveToNewPage(leaf, 0);
+  // With sequential inserts the left leaf will not grow again, so it needs no spare capacity.
+  const right = createLeaf(takeItems(leaf, at, leaf.slots.length, isInOrder ? 1 : pageGrowth));
   return [keyOf(itemAt(right, 0)), right];
 }
 
@@ -258,7 +253,7 @@ function join(branch: TreeNode, index: number): boolean {
   const right = childAt(branch, index + 1);
   const pair = [childAt(branch, index), right] as const;
   if (pair.some(({ size }) => size === 0)) return false;
-  if (widthOf(pair[0]) + widthOf(pair[1]) > limits.widthMax) return false;
+  if (widthOf(pair[0]) + widthOf(pair[1]) > widthMax) return false;
   const left = ensureOwnedChild(branch, index);
   if (isLeaf(left)) addItems(left, right);
   else {

@@ -2,9 +2,9 @@ import { mokv } from '../../../api/gen/messages.js';
 import { clusterService, method } from '../../../api/services.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../../kv/commands/command.ts';
-import { parseCommandMessage, toCommandMessage } from '../../kv/commands/command-message.ts';
+import { parseCommandMessage } from '../../kv/commands/command-message.ts';
+import { toCommandMessage } from '../../kv/commands/to-command-message.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -62,10 +62,6 @@ async function apply(node: LocalNode, command: Command): Promise<number> {
 
 function parseRestoreCommand(message: mokv.v1.ICommand): Command {
   const command = parseCommandMessage(message);
-  if (command.type === 'finishRestore') return command;
-  if (command.type === 'stageRestore') {
-    const keys = command.keys.map((staged) => ({ ...staged, value: bytesOf(staged.value) }));
-    return { ...command, keys };
-  }
+  if (command.type === 'stageRestore' || command.type === 'finishRestore') return command;
   throw new MokvError('INVALID_ARGUMENT', 'expected a restore command');
 }

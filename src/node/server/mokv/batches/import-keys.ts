@@ -28,6 +28,8 @@ const overheadBytes = 60;
 /** One entry per write in a batch: its error, or undefined if it was applied or skipped. */
 type Failures = readonly unknown[];
 
+type WriteResult = CommandOutcome | { readonly type: 'failed'; readonly error: unknown };
+
 /**
  * Writes keys in stream order. If the leader changes partway, a resumable import returns its counts so far, and any
  * other import forwards the remainder. Keys already written are not rolled back on failure.
@@ -128,7 +130,7 @@ class KeyImport {
     this.#batch = [];
     this.#batchBytes = 0;
     if (this.#dryRun) await this.#simulate(batch);
-    else await this.#write(batch);
+    else if (batch.length > 0) await this.#write(batch);
   }
 
   response(): mokv.v1.IImportResponse {
@@ -167,22 +169,37 @@ class KeyImport {
   }
 
   async #writeHere(batch: readonly SetWrite[]): Promise<Failures> {
-    const { store, statistics } = this.#context;
+    const { statistics } = this.#context;
     const startedMs = performance.now();
-    const results = await Promise.allSettled(
-      batch.map((write) => store.write(this.#call, write, this)),
-    );
+    const results = await this.#submit(batch);
     const durationMs = performance.now() - startedMs;
     return results.map((result) => {
-      if (result.status === 'fulfilled') {
-        this.#count(result.value);
+      if (result.type !== 'failed') {
+        this.#count(result);
         statistics.operationEnded('set', durationMs, undefined);
         return undefined;
       }
-      const { reason } = result;
-      const failure = reason instanceof MokvError ? reason : { code: 'INTERNAL' };
+      const { error } = result;
+      const failure = error instanceof MokvError ? error : { code: 'INTERNAL' };
       statistics.operationEnded('set', durationMs, failure);
-      return reason;
+      return error;
+    });
+  }
+
+  /** Like `Promise.allSettled`, without the cost of a promise per key. `batch` must not be empty. */
+  #submit(batch: readonly SetWrite[]): Promise<WriteResult[]> {
+    return new Promise((resolve) => {
+      const results = new Array<WriteResult>(batch.length);
+      let pending = batch.length;
+      batch.forEach((write, index) => {
+        const settle = (result: WriteResult): void => {
+          results[index] = result;
+          pending -= 1;
+          if (pending === 0) resolve(results);
+        };
+        const failed = (error: unknown): void => settle({ type: 'failed', error });
+        this.#context.store.begin(this.#call, write, { applied: settle, failed }, this);
+      });
     });
   }
 
