@@ -47,7 +47,7 @@ describe('Import', () => {
     expect(sets?.outcomes).toEqual({ ok: 2, refused: 0, failed: 0 });
   });
 
-  it('splits a large import into batches of at most 512 keys', async () => {
+  it('splits a large import into batches of at most 256 keys', async () => {
     // Advance the clock so that the pacer no longer counts calls from other tests.
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
     onTestFinished(() => clock.mockRestore());
@@ -65,18 +65,7 @@ describe('Import', () => {
     }));
     const { response } = await importAll(requests);
     expect(response).toMatchObject({ written: 3500 });
-    expect(most).toBe(512);
-  });
-
-  it('uses smaller batches while another import is writing', async () => {
-    const { node } = server;
-    const commit = Promise.withResolvers<void>();
-    node.proposal = (command) => commit.promise.then(() => node.apply(command));
-    const items = Array.from({ length: 600 }, (_, at) => item(`app/${at}`));
-    const imports = Promise.all([importAll([{ items }]), importAll([{ items }])]);
-    await expect.poll(() => node.commands.length, { timeout: 10_000 }).toBe(512 + 128);
-    commit.resolve();
-    expect((await imports).map(({ response }) => response?.written)).toEqual([600, 600]);
+    expect(most).toBe(256);
   });
 
   it('skips existing keys with if_absent', async () => {

@@ -113,17 +113,7 @@ class KeyImport {
     this.#context.store.admit(this.#call, write);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= this.#keysMax || this.#batchBytes >= pacing.bulkBytesMax;
-  }
-
-  /**
-   * Every log entry has a fixed cost on each node, so a quiet leader writes larger batches. A busy one writes smaller
-   * batches, which keeps concurrent imports within `writes-per-user-max`. A follower cannot see the leader's load.
-   */
-  get #keysMax(): number {
-    const { bulkKeysMax } = pacing;
-    if (this.#call.leaderCalls) return bulkKeysMax;
-    return this.#context.store.pendingWrites < bulkKeysMax ? 2 * bulkKeysMax : bulkKeysMax / 2;
+    return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
   }
 
   /** Copies pending values out of a large request message, so that they do not keep it in memory. */
