@@ -21,13 +21,12 @@ const numbers = [
 const lengths = [0, 1, 13, 39, 40, 125, 127, 128, 1023, 1024, 16_384, 70_000];
 
 /** Writes the same random message to any writer. */
-function writeFields(writer, random, depth = 0) {
-  const pick = (choices) => choices[Math.floor(random() * choices.length)];
+function writeFields(writer: MessageWriter, random: () => number, depth = 0): MessageWriter {
+  const pick = <const Choice>(choices: readonly Choice[]) =>
+    choices[Math.floor(random() * choices.length)] as Choice;
   const writes = [
-    () =>
-      writer[pick(['uint32', 'int32', 'uint64', 'int64', 'fixed64', 'double', 'bool'])](
-        pick(numbers),
-      ),
+    () => writer[pick(['uint32', 'int32', 'uint64', 'int64', 'fixed64', 'double'])](pick(numbers)),
+    () => writer.bool(pick([true, false])),
     () => writer.string(pick(['a', 'ö', '€', '😀']).repeat(pick(lengths))),
     () => writer.bytes(Buffer.alloc(pick(lengths), `${random()}`)),
     () => depth < 3 && writeFields(writer.fork(), random, depth + 1).ldelim(),
@@ -39,7 +38,7 @@ function writeFields(writer, random, depth = 0) {
 describe('MessageWriter', () => {
   it('writes the same bytes as protobufjs', () => {
     for (let seed = 1; seed <= 300; seed += 1) {
-      const write = (writer) => writeFields(writer, seededRandom(seed));
+      const write = (writer: object) => writeFields(writer as MessageWriter, seededRandom(seed));
       const expected = write(protobuf.Writer.create()).finish();
       expect(write(new MessageWriter()).finish().equals(expected), `seed ${seed}`).toBe(true);
       expect(write(new MessageWriter()).measure()).toBe(expected.length);

@@ -4,10 +4,14 @@ import { seededRandom } from '../../shared/random.ts';
 import { Raft } from './raft.ts';
 import { defaultRaftSettings } from './settings.ts';
 
-const servers = ['a', 'b', 'c'].map((id) => ({ id, address: `${id}:1`, suffrage: 'voter' }));
+const servers = ['a', 'b', 'c'].map((id) => ({
+  id,
+  address: `${id}:1`,
+  suffrage: 'voter' as const,
+}));
 
 /** Runs three voters until `a` leads and has this commit index, and returns its responses to a request from `b`. */
-function responsesTo(request, commitIndex = 2) {
+function responsesTo(request: object, commitIndex = 2) {
   const nodes = new Map(
     servers.map(({ id, address }) => {
       const durable = new RaftDisk();
@@ -16,14 +20,14 @@ function responsesTo(request, commitIndex = 2) {
       return [id, new Raft({ id, address, durable, now: 0, ...options })];
     }),
   );
-  const leader = nodes.get('a');
+  const leader = nodes.get('a') as Raft;
   let now = 0;
   for (; now < 10_000 && !(leader.isLeader && leader.commitIndex >= commitIndex); now += 20) {
     leader.tick(now);
     for (const node of nodes.values()) {
       for (let write = node.takeWrite(); write; write = node.takeWrite())
         node.written(write.sequence, now);
-      for (const message of node.takeOutput().messages) nodes.get(message.to).step(message, now);
+      for (const message of node.takeOutput().messages) nodes.get(message.to)?.step(message, now);
     }
   }
   expect([leader.isLeader, leader.term]).toEqual([true, 2]);

@@ -322,7 +322,7 @@ export class Replica {
    */
   tick(): number {
     this.#guard(() => {
-      if (this.#isIterationScheduled || this.#proposals.hasWaiting) this.#runIteration();
+      this.#runIteration();
       const now = this.#ports.now();
       this.#raft.tick(now);
       if (!this.#raft.isLeader) this.#abandonStuckProposals(now);
