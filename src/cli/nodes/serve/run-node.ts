@@ -13,7 +13,7 @@ import {
   type NodeLogger,
 } from '../../../node/observability/logger.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
-import { tuneRuntime } from '../../../node/runtime/tune-runtime.ts';
+import { makeGlobalsPlain } from '../../../node/runtime/plain-globals.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
@@ -104,7 +104,7 @@ async function runUntilStopped(
   process.umask(privateUmask);
   flagChange.publish(undefined);
   limitHeapGrowth(config.memory);
-  tuneRuntime();
+  makeGlobalsPlain();
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   try {
