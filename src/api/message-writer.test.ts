@@ -59,7 +59,7 @@ describe('MessageWriter', () => {
   it('round-trips 64-bit IDs of every length', () => {
     for (let bits = 0n; bits < 64n; bits += 1n) {
       for (const id of [1n << bits, (2n << bits) - 1n]) {
-        const bytes = new MessageWriter().uint64(toLong(id)).finish();
+        const bytes = new MessageWriter().uint64({ ...toLong(id), unsigned: true }).finish();
         expect(readUint64(protobuf.Reader.create(bytes))).toBe(id);
         expect(readInt64(protobuf.Reader.create(bytes))).toBe(BigInt.asIntN(64, id));
       }

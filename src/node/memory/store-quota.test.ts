@@ -39,6 +39,19 @@ describe('without a setting', () => {
     expect(quota.checkGrowth(0) !== undefined).toBe(isFull);
   });
 
+  it('the limit follows each applied entry and each change of budget', () => {
+    const store = { appliedIndex: 1, ...held(20, 80) };
+    const quota = quotaOf(store);
+    const limit = () => Math.round(quota.bytesMax / MiB);
+    expect(limit()).toBe(25);
+    Object.assign(store, held(40), { appliedIndex: 2 });
+    expect(limit()).toBe(100);
+    quota.own = sized('n1', 70);
+    expect(limit()).toBe(70);
+    quota.others = [sized('n2', 50)];
+    expect(limit()).toBe(50);
+  });
+
   it('the smallest member sets the limit and is named in the error', () => {
     const quota = quotaOf(held(60));
     quota.others = [sized('n2', 50), sized('n3', 55)];

@@ -26,8 +26,17 @@ export interface StoreSize {
 }
 
 export interface QuotaStore extends StoreSize {
+  /** If given, the sizes must change only when it does. */
+  readonly appliedIndex?: number;
   readonly retention?: Retention;
   readonly stagedFootprint?: StoreFootprint;
+}
+
+/** The member with the least capacity, and the inputs that it was chosen from. */
+interface Smallest extends Pick<StoreQuota, 'own' | 'others'> {
+  readonly appliedIndex: number | undefined;
+  readonly budget: MemberBudget;
+  readonly bytes: number;
 }
 
 /** The store size limit: `store-bytes-max` if set, otherwise the capacity of the member with the least memory. */
@@ -37,6 +46,7 @@ export class StoreQuota {
   own: MemberBudget;
   readonly #store: () => QuotaStore;
   readonly #setting: number | undefined;
+  #lastSmallest: Smallest | undefined;
 
   /** @param setting the value of `store-bytes-max`: 0 for no limit, or undefined to derive the limit from memory */
   constructor(store: () => QuotaStore, own: MemberBudget, setting: number | undefined) {
@@ -106,7 +116,8 @@ export class StoreQuota {
   /** Returns an error if the store cannot grow, given `inFlightBytes` of uncommitted writes. */
   checkGrowth(inFlightBytes: number): MokvError | undefined {
     if (this.#setting === 0) return undefined;
-    const [{ bytes }, { bytesMax }] = [this.#store(), this];
+    const { bytes } = this.#store();
+    const { bytesMax } = this;
     if (bytes >= bytesMax) {
       const { budget } = this.#smallest();
       const isDueToClients = !this.isSet && this.isLimitedByClients(budget);
@@ -175,15 +186,28 @@ export class StoreQuota {
     return [this.own, ...this.others];
   }
 
-  #smallest(): { readonly budget: MemberBudget; readonly bytes: number } {
+  /** Computed once per log entry, because every write is checked against it. */
+  #smallest(): Smallest {
     const store = this.#store();
+    const { appliedIndex } = store;
+    const { own, others } = this;
+    const last = this.#lastSmallest;
+    const isSameStore = appliedIndex !== undefined && last?.appliedIndex === appliedIndex;
+    if (isSameStore && last.own === own && last.others === others) return last;
     const measured = { bytes: store.bytes, footprint: store.footprint };
     let smallest = { budget: this.own, bytes: fittingBytes(measured, this.own) };
     for (const budget of this.others) {
       const bytes = fittingBytes(measured, budget);
       if (bytes < smallest.bytes) smallest = { budget, bytes };
     }
-    return smallest;
+    this.#lastSmallest = {
+      appliedIndex,
+      own,
+      others,
+      budget: smallest.budget,
+      bytes: smallest.bytes,
+    };
+    return this.#lastSmallest;
   }
 }
 

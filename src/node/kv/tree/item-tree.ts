@@ -53,11 +53,12 @@ export interface Position {
 }
 
 export function locate(root: TreeNode, key: ByteString): Position {
-  const path: number[] = [];
+  // Three levels hold millions of keys. An empty array would grow to 17 elements at the first one.
+  const path = [0, 0, 0];
   let leaf = root;
-  while (!isLeaf(leaf)) {
+  for (let depth = 0; !isLeaf(leaf); depth += 1) {
     const index = findChildIndex(leaf, key);
-    path.push(index);
+    path[depth] = index;
     leaf = childAt(leaf, index);
   }
   const fingerprint = fingerprintOf(key);

@@ -85,7 +85,14 @@ function createNode(
   children: TreeNode[],
   separators: readonly ByteString[],
 ): TreeNode {
+  // A lookup reads only the first fields, so they share a cache line with the object's header.
   return {
+    children,
+    fingerprints,
+    slots,
+    page,
+    owner,
+    separators,
     size,
     bytes,
     memoryBytes,
@@ -93,12 +100,6 @@ function createNode(
     legacyBytes,
     leased,
     firstExpiryMs,
-    owner,
-    page,
-    slots,
-    fingerprints,
-    children,
-    separators,
   };
 }
 

@@ -257,22 +257,23 @@ export class TransportCall implements Transfer {
     const bytes = sizeOfParts(parts);
     checkResponseSize(bytes, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
-    const reservation =
-      bytes > sizes.freeBytes
-        ? this.memory
-            .forResponse(bytes)
-            .take(bytes * this.responseCopies)
-            .dependOn(this)
-        : undefined;
+    const release = bytes > sizes.freeBytes ? this.#holdResponse(bytes) : undefined;
     const pieces = framedParts(parts);
-    for (const [at, piece] of pieces.entries()) {
-      const isLast = at === pieces.length - 1;
-      this.#stream.sendFrames(
-        piece,
-        isLast && reservation ? () => reservation[Symbol.dispose]() : undefined,
-      );
+    let left = pieces.length;
+    for (const piece of pieces) {
+      left -= 1;
+      this.#stream.sendFrames(piece, left === 0 ? release : undefined);
     }
     this.sendStatus(undefined);
+  }
+
+  /** Charges a response's memory to the connection, and returns a function that releases it. */
+  #holdResponse(bytes: number): () => void {
+    const reservation = this.memory
+      .forResponse(bytes)
+      .take(bytes * this.responseCopies)
+      .dependOn(this);
+    return () => reservation[Symbol.dispose]();
   }
 
   /** Stops reading requests, as if the client had half-closed the stream. */

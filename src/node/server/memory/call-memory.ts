@@ -85,6 +85,14 @@ class CallQueue extends MemoryQueue {
     return Math.min(Math.max(bytes, this.#floorBytes) / this.#copies, this.ceilingBytes);
   }
 
+  /** Tries the guaranteed capacity first, because the current capacity depends on the whole pool. */
+  override fitsUser(share: Share, bytes: number): boolean {
+    return (
+      this.fitsUserWithin(this.#floorBytes / this.#copies, share, bytes) ||
+      super.fitsUser(share, bytes)
+    );
+  }
+
   override count(share: Share, bytes: number): void {
     super.count(share, bytes);
     this.#pool.used.calls += this.#copies * bytes;

@@ -59,8 +59,16 @@ export abstract class MemoryQueue {
    * Whether `bytes` fit within the per-user limit. A user that holds no memory may reserve more than is free, so that
    * even the largest request is eventually granted.
    */
-  fitsUser({ user: { heldBytes } }: Share, bytes: number): boolean {
-    const freeBytes = this.capacity - this.heldBytes;
+  fitsUser(share: Share, bytes: number): boolean {
+    return this.fitsUserWithin(this.capacity, share, bytes);
+  }
+
+  protected fitsUserWithin(
+    capacity: number,
+    { user: { heldBytes } }: Share,
+    bytes: number,
+  ): boolean {
+    const freeBytes = capacity - this.heldBytes;
     if (heldBytes === 0) return freeBytes > 0;
     return heldBytes + bytes <= limits.userPerFree * (freeBytes - bytes);
   }

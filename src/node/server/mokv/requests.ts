@@ -7,6 +7,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type {
   DeleteRangeWrite,
   DeleteWrite,
+  SetDraft,
   SetWrite,
   TouchWrite,
   Transaction,
@@ -27,11 +28,9 @@ import type { KeyCommand } from '../store/store-service.ts';
 const { Relation } = mokv.v1.Compare;
 const noBytes = new Uint8Array(0);
 
-type Mutable<Part> = { -readonly [Name in keyof Part]: Part[Name] };
-
 export function toSetWrite(request: api.ISetRequest): SetWrite {
   const { value, condition, ttlMs, keepTtl, leaseId, returnPrevious } = request;
-  const write: Mutable<SetWrite> = {
+  const write: SetDraft = {
     type: 'set',
     key: toStoreKey(request.key),
     value: value ?? noBytes,

@@ -295,12 +295,18 @@ export class StoreService {
     key: ByteString,
     read: () => Result,
   ): Result | Promise<Awaited<Result>> {
-    const get = { type: 'get', key } as const;
-    this.admit(caller, get);
-    if (!this.#audit.reads?.overlaps(key)) return read();
+    this.admit(caller, { type: 'get', key });
+    return this.#audit.reads?.overlaps(key) ? this.#getAudited(caller, key, read) : read();
+  }
+
+  #getAudited<Result extends LookupResult | Promise<LookupResult>>(
+    caller: Caller,
+    key: ByteString,
+    read: () => Result,
+  ): Promise<Awaited<Result>> {
     const found = (async (): Promise<Awaited<Result>> => await read())();
     const record = (result: AccessResult): void =>
-      auditAccesses(this.#audit, caller, keyAccessesOf(get), result);
+      auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
     found.then(record, (error: unknown) => record({ error }));
     return found;
   }
@@ -320,7 +326,10 @@ export class StoreService {
       listener.failed(error);
       return undefined;
     }
-    if (!auditsKeys(this.#audit)) return listener;
+    return auditsKeys(this.#audit) ? this.#withAudit(caller, command, listener) : listener;
+  }
+
+  #withAudit(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
     return {
       applied: (outcome) => {
         const error = outcomeToError(outcome);

@@ -33,9 +33,15 @@ export interface WriteListener {
   failed(error: unknown): void;
 }
 
+/** The number of one user's in-flight writes. */
+interface UserWrites {
+  readonly user: string;
+  count: number;
+}
+
 /** A completed write whose listener has not been notified yet. */
 interface CompletedWrite {
-  readonly user: string;
+  readonly writes: UserWrites;
   readonly wait: Wait<WriteListener>;
   readonly error: Error | undefined;
   readonly outcome: CommandOutcome | undefined;
@@ -49,7 +55,7 @@ export class StoreWrites {
   readonly #node: LocalNode;
   readonly #limits: ServiceLimits;
   readonly #leases: Pick<LeasePermissions, 'checkAttach'>;
-  readonly #inFlightByUser = new Map<string, number>();
+  readonly #inFlightByUser = new Map<string, UserWrites>();
   #inFlight = 0;
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
@@ -87,13 +93,16 @@ export class StoreWrites {
    * are applied in order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
+    const writes = this.#inFlightByUser.get(user) ?? { user, count: 0 };
     const rejection =
-      (command.request && validateRequestKey(command.request)) ?? this.#checkLimits(user, command);
+      (command.request && validateRequestKey(command.request)) ??
+      this.#checkLimits(writes, command);
     if (rejection !== undefined) {
       listener.failed(rejection);
       return;
     }
-    this.#inFlightByUser.set(user, (this.#inFlightByUser.get(user) ?? 0) + 1);
+    if (writes.count === 0) this.#inFlightByUser.set(user, writes);
+    writes.count += 1;
     this.#inFlight += 1;
     const bytes = addedBytes(this.#node, command);
     this.#addingBytes += bytes;
@@ -101,7 +110,7 @@ export class StoreWrites {
     const onDone = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
       this.#addingBytes -= bytes;
       if (this.#completed.length === 0) queueMicrotask(() => this.#notifyListeners());
-      this.#completed.push({ user, wait, error, outcome });
+      this.#completed.push({ writes, wait, error, outcome });
     };
     const signed = command.user ? command : { user: byteStringOfText(user), ...command };
     this.#node.submit(signed, onDone, sequence);
@@ -112,12 +121,11 @@ export class StoreWrites {
     this.#waits.close();
   }
 
-  #checkLimits(user: string, command: Command): MokvError | undefined {
+  #checkLimits({ user, count: userInFlight }: UserWrites, command: Command): MokvError | undefined {
     if (!this.#node.hasStore) return loadingSnapshotError({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
       return overloadError(`${this.#inFlight} writes are already waiting to commit`, tryLater);
     }
-    const userInFlight = this.#inFlightByUser.get(user) ?? 0;
     const beyond = command.type === 'keepLease' ? extraRenewalsMax : 0;
     if (userInFlight >= this.#limits.writesPerUserMax + beyond) {
       const message = `${userInFlight} writes by user "${user}" are already waiting to commit`;
@@ -138,22 +146,21 @@ export class StoreWrites {
   #notifyListeners(): void {
     const completed = this.#completed;
     this.#completed = [];
-    for (const { user, wait, error, outcome } of completed) {
-      this.#release(user);
+    for (const { writes, wait, error, outcome } of completed) {
+      this.#release(writes);
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
       else if (resultBytes(outcome) <= pacing.smallBytesMax) listener?.applied(outcome);
       // Large results are expensive to send, so wait for a time slice from the CPU scheduler (`pacer`). The time is
       // charged to the user, because the connection is not known here.
-      else void this.#node.pacer.heavyStep(user).then(() => listener?.applied(outcome));
+      else void this.#node.pacer.heavyStep(writes.user).then(() => listener?.applied(outcome));
     }
   }
 
-  #release(user: string): void {
+  #release(writes: UserWrites): void {
     this.#inFlight -= 1;
-    const left = (this.#inFlightByUser.get(user) ?? 1) - 1;
-    if (left > 0) this.#inFlightByUser.set(user, left);
-    else this.#inFlightByUser.delete(user);
+    writes.count -= 1;
+    if (writes.count === 0) this.#inFlightByUser.delete(writes.user);
   }
 }
 

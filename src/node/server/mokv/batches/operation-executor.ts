@@ -128,10 +128,9 @@ export class OperationExecutor {
     // `begin` validates the write too, which is early enough for a set that has nothing to wait for.
     if (write.command.type !== 'set' || !this.#order.isEmpty)
       store.admit(this.#caller, write.command);
-    const begin = (): void => store.begin(this.#caller, write.command, write, this);
     const before = this.#writeOrder.add(write);
-    if (before === undefined) begin();
-    else void before.then(begin);
+    if (before === undefined) store.begin(this.#caller, write.command, write, this);
+    else void before.then(() => store.begin(this.#caller, write.command, write, this));
   }
 
   #get(get: Get, shared: GetGroup | undefined, respond: ResultCallback): void {
