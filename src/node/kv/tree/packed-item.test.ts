@@ -11,6 +11,7 @@ import {
   contentBytesOf,
   eventFieldsBytesMax,
   expiryOf,
+  fingerprintOf,
   type Item,
   keyOf,
   leaseIdOf,
@@ -201,3 +202,12 @@ function decoded(record: Buffer): KeyRecord {
     ...(leaseAlias && { leaseAlias }),
   };
 }
+
+it.each(['', 'x', '/a', '/status'])(
+  'gives most consecutively numbered keys ending in "%s" distinct fingerprints',
+  (end) => {
+    const keys = Array.from({ length: 64 }, (_, at) => `user/${1200 + at}${end}` as ByteString);
+    // A random function would give about 57.
+    expect(new Set(keys.map(fingerprintOf)).size).toBeGreaterThan(48);
+  },
+);

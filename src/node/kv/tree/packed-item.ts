@@ -241,18 +241,23 @@ export function fingerprintOf(key: ByteString): string {
   let hash = 0;
   for (let offset = 0; offset < key.length; offset += 1)
     hash = mixByte(hash, key.charCodeAt(offset));
-  return String.fromCharCode(hash >>> 24);
+  return String.fromCharCode(finishHash(hash));
 }
 
 /** Like `fingerprintOf`, but reads from a buffer and returns a byte. */
 export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
   let hash = 0;
   for (let offset = start; offset < end; offset += 1) hash = mixByte(hash, bytes[offset] as number);
-  return hash >>> 24;
+  return finishHash(hash);
 }
 
 function mixByte(hash: number, byte: number): number {
   return Math.imul(hash + byte, 0x9e3779b1);
+}
+
+/** Reduces the hash to a byte. Its top byte alone barely depends on the second-to-last character of the key. */
+function finishHash(hash: number): number {
+  return Math.imul(hash ^ (hash >>> 16), 0x85ebca6b) >>> 24;
 }
 
 export function hasKey(packed: PackedItem, key: ByteString): boolean {
