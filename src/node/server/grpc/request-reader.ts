@@ -126,7 +126,7 @@ export class RequestReader implements StreamReader, Transfer {
     this.takeReservation()?.[Symbol.dispose]();
     if (this.#isStopped || this.#failure !== undefined) return Promise.resolve(this.#failure);
     return new Promise((resolve) => {
-      this.#onMessage = resolve;
+      this.#expect(resolve);
       this.#advance();
     });
   }
@@ -137,9 +137,15 @@ export class RequestReader implements StreamReader, Transfer {
    */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
     this.#isSingle = true;
-    this.#onMessage = (message) => {
+    // V8 allocates a function that is assigned directly to a property in the old generation, where this one would keep
+    // the whole call alive until a full GC.
+    this.#expect((message) => {
       if (!this.#isStopped) done(message ?? messageCountError());
-    };
+    });
+  }
+
+  #expect(onMessage: (message: Buffer | MokvError | undefined) => void): void {
+    this.#onMessage = onMessage;
   }
 
   #advance(): void {
