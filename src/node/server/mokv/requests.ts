@@ -5,6 +5,7 @@ import { parseCounter } from '../../../shared/keys/counter.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type {
+  Command,
   DeleteRangeWrite,
   DeleteWrite,
   SetDraft,
@@ -15,6 +16,7 @@ import type {
   Write,
 } from '../../kv/commands/command.ts';
 import { type Compare, compareHolds } from '../../kv/commands/condition.ts';
+import type { AuthorFields } from '../../kv/stamp.ts';
 import { invalid } from '../errors.ts';
 import { namedRange } from '../store/key-access.ts';
 import { commandFor } from '../store/sessions.ts';
@@ -85,14 +87,16 @@ function toWrite(operation: mokv.v1.IOperation): Write | undefined {
 /** Fields common to all write requests. */
 export type WriteRequest = Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>;
 
-/** Attaches the request ID, note and changeset to a command. */
-export function toCommand(user: string, request: WriteRequest, change: KeyCommand): KeyCommand {
-  return commandFor(user, request.requestId, withAnnotations(change, request));
-}
-
-export function withAnnotations<Change>(change: Change, { note, changeset }: WriteRequest): Change {
-  const noted = note ? { ...change, note: byteStringOfText(note) } : change;
-  return changeset ? { ...noted, changeset: byteStringOfText(changeset) } : noted;
+/** Adds the user, request ID, note and changeset to `change`, and returns it. */
+export function toCommand<Change extends Command>(
+  user: string,
+  { requestId, note, changeset }: WriteRequest,
+  change: Change,
+): Change {
+  const author: { -readonly [Name in keyof AuthorFields]: AuthorFields[Name] } = change;
+  if (note) author.note = byteStringOfText(note);
+  if (changeset) author.changeset = byteStringOfText(changeset);
+  return commandFor(user, requestId, change);
 }
 
 function writeRequestOf(

@@ -4,7 +4,7 @@ import { errorFromFailure } from '../../../../api/status.ts';
 import { isNotLeaderError, partialImportError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
-import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
+import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
 import { leaderWait } from '../../grpc/leader-calls.ts';
@@ -13,7 +13,7 @@ import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { waitMs } from '../../store/timeout-queue.ts';
-import { toSetWrite, type WriteRequest, withAnnotations } from '../requests.ts';
+import { toCommand, toSetWrite, type WriteRequest } from '../requests.ts';
 import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
@@ -109,9 +109,10 @@ class KeyImport {
    * @throws PERMISSION_DENIED or a validation error
    */
   add(item: mokv.v1.IImportedItem): boolean {
-    const write = withAnnotations(toSetWrite(item), this.#annotations);
+    const write: SetDraft = toCommand(this.#call.user, this.#annotations, toSetWrite(item));
     this.#context.store.admit(this.#call, write);
-    this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
+    if (this.#ifAbsent) write.condition = { absent: true };
+    this.#batch.push(write);
     this.#batchBytes += write.key.length + write.value.length;
     return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
   }
