@@ -19,6 +19,7 @@ export async function divertNode(): Promise<void> {
 function divertAll(): Promise<unknown> {
   divertFiles();
   divertTime();
+  separateIntervals();
   syncBuiltinESMExports();
   const level = import.meta.resolve('./level.ts');
   registerHooks({
@@ -39,8 +40,11 @@ function divertFiles(): void {
       return call(system, () => simulated(system, ...rest));
     });
   }
-  type Written = (error: unknown, bytes?: number) => void;
-  divert(fs, 'writev', (_, ...[handle, parts, at, done]: [Handle, Buffer[], number, Written]) => {
+  type Done = (error: unknown, result?: unknown) => void;
+  divert(fs, 'stat', (_, ...[path, , done]: [string, object, Done]) => {
+    fs.promises.stat(path).then((stats) => done(null, stats), done);
+  });
+  divert(fs, 'writev', (_, ...[handle, parts, at, done]: [Handle, Buffer[], number, Done]) => {
     handle.writev(parts, at).then((bytes) => done(null, bytes), done);
   });
 }
@@ -65,6 +69,23 @@ function divertTime(): void {
   divert(performance, 'now', ({ clock }) => clock.now());
   // Report an idle event loop, since running code takes no virtual time.
   divert(performance, 'eventLoopUtilization', () => ({ active: 0 }));
+}
+
+/** Intervals share a timer if they see the same `setTimeout`, so each simulated process gets its own copy. */
+function separateIntervals(): void {
+  let shared = setTimeout;
+  const copies = new WeakMap<System, unknown>();
+  Object.defineProperty(globalThis, 'setTimeout', {
+    get: () => {
+      const system = currentSystem.getStore();
+      if (system === undefined) return shared;
+      if (!copies.has(system)) copies.set(system, shared.bind(undefined));
+      return copies.get(system);
+    },
+    set: (replacement) => {
+      shared = replacement;
+    },
+  });
 }
 
 type Simulated = (system: System, ...rest: never[]) => unknown;
@@ -110,6 +131,10 @@ class Timer {
   refresh(): void {
     this.#cancel?.();
     this.#cancel &&= this.#set();
+  }
+
+  ref(): this {
+    return this;
   }
 
   unref(): this {
