@@ -32,6 +32,7 @@ export async function runBatch(
   const attempt = async (connection: Connection, call: CallLimits): Promise<void> => {
     const open = parts.filter((part) => part.result === undefined);
     await send(open, connection, call);
+    keepOrder(open);
     const next = open.find((part) => part.result === undefined)?.next;
     if (next === 'without id') await attempt(connection, call);
     else if (next !== undefined) throw canResume(next) ? next : asRetryable(next);
@@ -65,6 +66,18 @@ async function send(
   }
 }
 
+/** Keeps a retry from changing the order of the operations on a key. */
+function keepOrder(parts: readonly BatchPart[]): void {
+  for (const [index, part] of parts.entries()) {
+    if (part.result !== undefined) continue;
+    const later = parts
+      .slice(index + 1)
+      .filter((other) => !other.isUntouched && other.mayShareKey(part));
+    if (later.some((other) => other.hasOvertaken(part))) part.abandon();
+    else if (!part.isRead) for (const other of later) other.rereadAfter(part);
+  }
+}
+
 /** Tracks one operation across attempts until its result is final. */
 class BatchPart implements SentWrite {
   result: mokv.v1.IOperationResult | undefined;
@@ -90,9 +103,43 @@ class BatchPart implements SentWrite {
     return this.result === undefined && this.unknown === undefined;
   }
 
+  get isRead(): boolean {
+    return Boolean(this.#message.get);
+  }
+
+  mayShareKey(other: BatchPart): boolean {
+    return (
+      covers(this.#message, keyOf(other.#message)) || covers(other.#message, keyOf(this.#message))
+    );
+  }
+
+  /** Whether this is a write that a retry of `earlier` could follow. Resent writes keep their order by request ID. */
+  hasOvertaken(earlier: BatchPart): boolean {
+    if (this.isRead || !earlier.isUntouched) return false;
+    const failure = this.result?.failure;
+    const isUnknown = this.unknown !== undefined || failure?.code === 'OUTCOME_UNKNOWN';
+    return (this.result !== undefined && !failure) || (earlier.isRead && isUnknown);
+  }
+
+  abandon(): void {
+    const message =
+      'the operation was interrupted, and a retry would run after a later write to its key';
+    const error = new MokvError('UNAVAILABLE', message, {
+      hint: 'it had no effect; send it again',
+    });
+    this.#end({ failure: failureMessage(error) });
+  }
+
+  /** Discards a read's result, which has missed `write`. A follower rejects writes, but serves reads. */
+  rereadAfter(write: BatchPart): void {
+    if (!this.isRead) return;
+    this.result = undefined;
+    this.next = write.next;
+  }
+
   /** Builds the message for the next attempt. */
   message(): mokv.v1.IOperation {
-    if (this.#message.get) return this.#message;
+    if (this.isRead) return this.#message;
     return withRequestId(this.#message, this.#writes.nextId(this));
   }
 
@@ -103,7 +150,7 @@ class BatchPart implements SentWrite {
 
   /** Handles an attempt that failed or lost its connection before the result arrived. */
   fail(failure: MokvError): void {
-    if (this.#message.get && failure.code === 'OUTCOME_UNKNOWN') {
+    if (this.isRead && failure.code === 'OUTCOME_UNKNOWN') {
       // Reads have no side effects, so they are always safe to retry.
       this.next = failure;
       return;
@@ -130,4 +177,14 @@ class BatchPart implements SentWrite {
 
 function failureMessage({ code, message, hint, metadata }: MokvError): mokv.v1.IFailure {
   return { code, message, hint: hint ?? '', metadata: { ...metadata } };
+}
+
+/** A range counts as all keys with its prefix. */
+function covers(operation: mokv.v1.IOperation, key: string): boolean {
+  return operation.deleteRange ? key.startsWith(keyOf(operation)) : key === keyOf(operation);
+}
+
+function keyOf(operation: mokv.v1.IOperation): string {
+  const { get, set, delete: deletion, touch, increment, deleteRange } = operation;
+  return (get ?? set ?? deletion ?? touch ?? increment)?.key ?? deleteRange?.range?.prefix ?? '';
 }

@@ -5,6 +5,7 @@ import { KeyQueue } from './key-queue.ts';
 interface Job {
   readonly key: string;
   readonly bytes: number;
+  readonly isRead: boolean;
   readonly name: string;
   queued: 'lane' | 'unsorted' | undefined;
   order: number;
@@ -20,6 +21,21 @@ describe('KeyQueue', () => {
     for (const job of first.slice(0, 2)) queue.done(job);
     expect(namesOf(queue.take(9, 9))).toEqual(['a3']);
     expect(queue.size).toBe(1);
+  });
+
+  it('holds a write until earlier reads of its key finish', () => {
+    const { queue } = queueOf('a1', 'a2?', 'a3?', 'a4', 'b1');
+    const first = queue.take(9, 9);
+    expect(namesOf(first)).toEqual(['a1', 'a2?', 'a3?', 'b1']);
+    for (const job of first) queue.done(job);
+    expect(namesOf(queue.take(9, 9))).toEqual(['a4']);
+  });
+
+  it('tells which jobs in flight have overtaken a requeued one', () => {
+    const { queue, jobs } = queueOf('a1', 'a2', 'a3?', 'b1?');
+    queue.take(9, 9);
+    queue.requeue(jobs.slice(1, 2));
+    expect(namesOf(jobs.filter((job) => queue.hasOvertaken(job)))).toEqual(['a3?']);
   });
 
   it('respects the limits', () => {
@@ -145,7 +161,14 @@ function queueOf(...names: string[]): {
 }
 
 function jobOf(name: string): Job {
-  return { key: name.charAt(0), bytes: 1, name, queued: undefined, order: 0 };
+  return {
+    key: name.charAt(0),
+    bytes: 1,
+    isRead: name.endsWith('?'),
+    name,
+    queued: undefined,
+    order: 0,
+  };
 }
 
 function namesOf(jobs: readonly Job[]): string[] {

@@ -15,6 +15,7 @@ const limits = {
 export interface QueuedJob {
   readonly key: string;
   readonly bytes: number;
+  readonly isRead: boolean;
   /** Where the job is waiting: in its key's queue (`lane`) or in the shared overflow queue (`unsorted`). */
   queued: 'lane' | 'unsorted' | undefined;
   /** Sequence number assigned by the queue. */
@@ -34,7 +35,8 @@ interface Lane<Job> {
 
 /**
  * A job queue that preserves per-key order. Several jobs for a key can be dispatched together, and later jobs wait
- * until all of them finish. Keys are served round-robin, at a constant cost per job.
+ * until all of them finish. A write is never dispatched with an earlier read, which would see the write if it had to be
+ * retried. Keys are served round-robin, at a constant cost per job.
  */
 export class KeyQueue<Job extends QueuedJob> {
   readonly #lanes = new ChurningMap<string, Lane<Job>>();
@@ -79,11 +81,8 @@ export class KeyQueue<Job extends QueuedJob> {
       if (lane === undefined) break;
       if (lane.waiting === 0) this.#emptyLanes -= 1;
       while (lane.waiting > 0 && hasCapacity()) {
-        const job = lane.jobs.shift();
-        if (job?.queued === undefined) continue;
-        job.queued = undefined;
-        lane.waiting -= 1;
-        lane.busy += 1;
+        const job = dispatchNext(lane, taken.at(-1));
+        if (job === undefined) break;
         bytes += job.bytes;
         taken.push(job);
       }
@@ -113,6 +112,11 @@ export class KeyQueue<Job extends QueuedJob> {
       if (lane.busy === 0) this.#readyLanes.unshift(lane);
     }
     this.#sorted += jobs.length;
+  }
+
+  /** Whether an in-flight job has overtaken an earlier job on its key, which was requeued. */
+  hasOvertaken({ key, order }: Job): boolean {
+    return (this.#laneOf(key).jobs.first?.order ?? order) < order;
   }
 
   /**
@@ -178,6 +182,24 @@ export class KeyQueue<Job extends QueuedJob> {
   }
 }
 
+/** Marks the lane's next job as in flight and returns it, unless it must wait for the job dispatched `last`. */
+function dispatchNext<Job extends QueuedJob>(
+  lane: Lane<Job>,
+  last: Job | undefined,
+): Job | undefined {
+  let job = lane.jobs.shift();
+  while (job !== undefined && job.queued === undefined) job = lane.jobs.shift();
+  if (job === undefined) return undefined;
+  if (lane.busy > 0 && last?.isRead && !job.isRead) {
+    lane.jobs.unshift(job);
+    return undefined;
+  }
+  job.queued = undefined;
+  lane.waiting -= 1;
+  lane.busy += 1;
+  return job;
+}
+
 /** Compacts only when more than half of the entries are removed, so removal is amortized O(1). */
 function shouldCompact(removed: number, all: number): boolean {
   return removed > limits.removedMin && removed * 2 > all;
@@ -190,6 +212,10 @@ class Fifo<Item> {
 
   get size(): number {
     return this.#items.length - this.#first;
+  }
+
+  get first(): Item | undefined {
+    return this.#items[this.#first];
   }
 
   push(item: Item): void {

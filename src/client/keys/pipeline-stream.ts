@@ -164,6 +164,7 @@ export class PipelineStream {
   }
 
   #handleResult(job: PipelinedJob, result: mokv.v1.IOperationResult): void {
+    if (job.isRead && !job.isSettled && this.#retryAfterWrite(job)) return;
     if (!result.failure) {
       this.hasResults = true;
       job.succeed(result);
@@ -185,6 +186,18 @@ export class PipelineStream {
       job.fail(next);
       this.#finishJob(job);
     }
+  }
+
+  /**
+   * Retries a read if an earlier write to its key is being retried, and returns whether it did. A follower rejects the
+   * write but still serves the read, which then misses it.
+   */
+  #retryAfterWrite(read: PipelinedJob): boolean {
+    const { queue } = this.#options;
+    if (this.#retries.some(({ key }) => key === read.key)) this.#retries.push(read);
+    else if (queue.hasOvertaken(read)) queue.requeue([read]);
+    else return false;
+    return true;
   }
 
   /**

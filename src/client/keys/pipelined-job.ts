@@ -17,6 +17,7 @@ export interface KeyOperation {
 export class PipelinedJob implements SentWrite, QueuedJob {
   readonly key: string;
   readonly bytes: number;
+  readonly isRead: boolean;
   readonly operation: mokv.v1.IOperation;
   readonly options: RequestOptions;
   readonly chosenId: RequestId | undefined;
@@ -49,6 +50,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     this.operation = operation;
     this.key = key;
     this.bytes = key.length + (operation.set?.value?.byteLength ?? 0);
+    this.isRead = Boolean(operation.get);
     this.options = options;
     this.chosenId = options.requestId;
     this.needsId = Boolean(operation.increment);
