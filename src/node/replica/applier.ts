@@ -1,4 +1,5 @@
 import { loadingSnapshotError } from '../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { CommandOutcome } from '../kv/commands/command.ts';
 import type { Footprint } from '../kv/footprint.ts';
@@ -187,7 +188,7 @@ export class Applier {
    */
   #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
     if (this.#isStopped || this.#restoring !== meta) {
-      proceed(new Error('the snapshot is no longer needed'), undefined);
+      proceed(new MokvError('CANCELLED', 'the snapshot is no longer needed'), undefined);
       return;
     }
     this.#memory.used.incoming = needed.bytes;
