@@ -191,6 +191,15 @@ describe('batch, export and import', () => {
     expect(records.map((record) => JSON.parse(record).line)).toEqual([1, 3, 4, 5, 6, 7]);
   });
 
+  it('keep the operations on a key in order, whichever node is the endpoint', async () => {
+    for (const { endpoint } of nodes) {
+      const values = Array.from({ length: 20 }, (_, index) => `${endpoint}/${index}`);
+      const stdin = values.map((value) => `set ba/order ${value}\nget ba/order\n`).join('');
+      const { stdout } = await run(`batch -e ${endpoint}`, { stdin });
+      expect(stdout.replaceAll(/OK rev \d+\n/g, '')).toBe(`${values.join('\n')}\n`);
+    }
+  });
+
   it('stop at a malformed line after executing the earlier ones', async () => {
     const { code, stdout, stderr } = await run('batch', {
       stdin: 'set ba/y 1\nnonsense\nset ba/z 1',

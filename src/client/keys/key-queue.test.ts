@@ -117,6 +117,7 @@ function replay(steps: readonly QueueStep[]): void {
         all.push({
           key: step.key,
           bytes: 1,
+          isRead: false,
           name: `${all.length + 1}`,
           queued: undefined,
           order: 0,
