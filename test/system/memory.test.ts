@@ -98,7 +98,7 @@ it('restores the backup of a full store whose keys were deleted under a retentio
   expect((await n1.run(['import', '-'], { stdin })).stderr).toContain('the store is full');
   await n1.logged('"ceiling"');
   expect((await n1.run(['retention', 'set', 'k/', '--versions=2'])).code).toBe(0);
-  expect((await n1.run(['delete', '--prefix=k/', '--yes'])).code).toBe(0);
+  expect((await n1.run(['delete', '--prefix=k/', '--yes', '--timeout=60s'])).code).toBe(0);
   const backup = join(home, 'backup');
   expect((await n1.run(['snapshot', 'save', backup])).code).toBe(0);
   expect((await n1.run(['snapshot', 'restore', backup, '--yes', '--discard-existing'])).code).toBe(

@@ -17,7 +17,10 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
     import v8 from 'node:v8';
     import { limitHeapGrowth } from '${new URL('../../src/node/memory/heap-growth.ts', import.meta.url)}';
     let timer;
-    globalThis.setTimeout = (work, _, ...words) => ({ unref: () => { timer = () => work(...words); } });
+    globalThis.setTimeout = (work, _, ...words) => {
+      timer = () => work(...words);
+      return { ref() {}, unref() {} };
+    };
     const look = () => new Promise(setImmediate).then(() => timer?.());
     ${budget ? `limitHeapGrowth(${JSON.stringify(budget)});` : ''}
     const result = {};
