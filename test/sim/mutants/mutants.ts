@@ -133,9 +133,12 @@ export const mutants: readonly Mutant[] = [
   one('a leader serves reads without confirming leadership', `${raft}/read-index.ts`, {
     'if (!confirmed) return;': 'if (confirmed === undefined) return;',
   }),
-  one("any follower's request confirms a read", `${raft}/read-index.ts`, {
-    'voter === state.id || voter === from': 'voter !== undefined',
-  }),
+  {
+    ...one("any follower's request confirms a read", `${raft}/read-index.ts`, {
+      'voter === state.id || voter === from': 'voter !== undefined',
+    }),
+    scenario: 'read-index-five-voters.txt',
+  },
   one('earlier heartbeat responses confirm a read', `${raft}/read-index.ts`, {
     'afterRpcId: state.nextRpcId - 1,': 'afterRpcId: 0,',
   }),
