@@ -24,9 +24,7 @@ const etcdProtos = readdirSync('proto/etcd')
   .map((file) => `proto/etcd/${file}`);
 const outputs = ['messages.js', 'messages.d.ts', 'etcd.js', 'etcd.d.ts'];
 const genDir = 'src/api/gen';
-const preamble = `// Generated from proto/ by \`npm run gen\`. Do not edit.
-import { MessageWriter } from "../message-writer.ts";
-`;
+const notice = '// Generated from proto/ by `npm run gen`. Do not edit.\n';
 
 function generate(dir: string): void {
   generateModule(join(dir, 'messages'), protos, (code) => code);
@@ -42,13 +40,12 @@ function generateModule(path: string, args: string[], adapt: (code: string) => s
   // protobufjs is CommonJS, so Node exposes its exports only through the default import.
   const code = readFileSync(js, 'utf8')
     .replace('import * as $protobuf', 'import $protobuf')
-    .replaceAll('$Writer.create()', 'new MessageWriter()')
     // Default 64-bit fields to 0. Otherwise, the default is a truthy object whenever `long` is installed.
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0, ?0, ?(true|false)\) : 0/g, '0');
-  writeFileSync(js, preamble + adapt(code));
+  writeFileSync(js, notice + adapt(code));
   run('pbts', ['-o', dts, js]);
   const types = readFileSync(dts, 'utf8').replace(/^import Long = .*\n/m, '');
-  writeFileSync(dts, preamble + types.replaceAll('$protobuf.Writer', 'MessageWriter'));
+  writeFileSync(dts, notice + types);
 }
 
 /**

@@ -37,7 +37,7 @@ export async function declareTypes(): Promise<void> {
   rmSync(directory, { recursive: true });
 }
 
-/** Emits type declarations with tsc, and copies the pregenerated declarations for the protobuf messages without their codecs. */
+/** Emits type declarations with tsc, and copies the pregenerated declarations for the protobuf messages. */
 function emitDeclarations(sources: readonly string[]): void {
   const config = 'dist/tsconfig.types.json';
   const compilerOptions = {
@@ -56,12 +56,7 @@ function emitDeclarations(sources: readonly string[]): void {
   execFileSync('node_modules/.bin/tsc', ['-p', config], { stdio: 'inherit' });
   rmSync(config);
   mkdirSync(`${directory}/api/gen`, { recursive: true });
-  writeFileSync(
-    `${directory}/api/gen/messages.d.ts`,
-    readFileSync('src/api/gen/messages.d.ts', 'utf8')
-      .replaceAll(/^import .*\n/gm, '')
-      .replaceAll(codecs, ''),
-  );
+  copyFileSync('src/api/gen/messages.d.ts', `${directory}/api/gen/messages.d.ts`);
 }
 
 /** Matches the functions that create, encode and decode a message. */
@@ -76,6 +71,8 @@ const emptyNamespace = /^ *(?:declare )?namespace \w+ \{\s*\}\n/gm;
  */
 function pruneMessageTypes(declarations: string): string {
   let rest = declarations
+    .replace(/^import .* from "protobufjs";\n/m, '')
+    .replaceAll(codecs, '')
     .replaceAll(/^( +)class (\w+) implements \w+ \{/gm, '$1interface $2 {')
     .replaceAll(/^( +)public /gm, '$1');
   for (let last = ''; rest !== last; ) {

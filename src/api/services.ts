@@ -1,6 +1,7 @@
+import type { Writer } from 'protobufjs/minimal.js';
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { bufferOf } from '../shared/keys/byte-string.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
-import type { MessageWriter } from './message-writer.ts';
 import { StrictReader } from './strict-reader.ts';
 
 /** A typed method definition in the form that grpc-js clients and servers expect. */
@@ -19,7 +20,7 @@ export interface Method<RequestShape, Request, ResponseShape, Response> {
 }
 
 export interface MessageType<Shape, Message> {
-  encode(message: Shape): MessageWriter;
+  encode(message: Shape): Writer;
   decode(reader: StrictReader): Message;
 }
 
@@ -282,7 +283,7 @@ export function method<RequestShape, Request, ResponseShape, Response>(
     path,
     requestStream: false,
     responseStream: false,
-    requestSerialize: (message) => request.encode(message).finish(),
+    requestSerialize: (message) => encode(request, message),
     requestDeserialize: (bytes) => {
       try {
         return request.decode(StrictReader.over(bytes));
@@ -290,11 +291,15 @@ export function method<RequestShape, Request, ResponseShape, Response>(
         return new MokvError('INVALID_ARGUMENT', `malformed request: ${messageOf(error)}`);
       }
     },
-    responseSerialize: (message) => response.encode(message).finish(),
+    responseSerialize: (message) => encode(response, message),
     responseDeserialize: (bytes) => response.decode(StrictReader.over(bytes)),
   };
 }
 
 function streaming(sides: { requestStream?: true; responseStream?: true }): typeof method {
   return (path, request, response) => ({ ...method(path, request, response), ...sides });
+}
+
+function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {
+  return bufferOf(type.encode(message).finish());
 }

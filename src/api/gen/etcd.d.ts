@@ -1,5 +1,4 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
-import { MessageWriter } from "../message-writer.ts";
 import * as $protobuf from "protobufjs";
 /** Namespace etcdserverpb. */
 export namespace etcdserverpb {
@@ -35,7 +34,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthRequest message from the specified reader or buffer.
@@ -79,7 +78,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthResponse message from the specified reader or buffer.
@@ -129,7 +128,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthStatusResponse message from the specified reader or buffer.
@@ -185,7 +184,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseHeader, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IResponseHeader, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResponseHeader message from the specified reader or buffer.
@@ -295,7 +294,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeRequest message from the specified reader or buffer.
@@ -370,7 +369,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeResponse message from the specified reader or buffer.
@@ -408,7 +407,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeStreamResponse message from the specified reader or buffer.
@@ -476,7 +475,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a PutRequest message from the specified reader or buffer.
@@ -520,7 +519,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a PutResponse message from the specified reader or buffer.
@@ -570,7 +569,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -620,7 +619,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -679,7 +678,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRequestOp, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IRequestOp, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RequestOp message from the specified reader or buffer.
@@ -738,7 +737,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseOp, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IResponseOp, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResponseOp message from the specified reader or buffer.
@@ -827,7 +826,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompare, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Compare message from the specified reader or buffer.
@@ -897,7 +896,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a TxnRequest message from the specified reader or buffer.
@@ -947,7 +946,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a TxnResponse message from the specified reader or buffer.
@@ -991,7 +990,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ICompactionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CompactionRequest message from the specified reader or buffer.
@@ -1029,7 +1028,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ICompactionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CompactionResponse message from the specified reader or buffer.
@@ -1091,7 +1090,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMember, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Member message from the specified reader or buffer.
@@ -1135,7 +1134,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberAddRequest message from the specified reader or buffer.
@@ -1185,7 +1184,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberAddResponse message from the specified reader or buffer.
@@ -1223,7 +1222,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberRemoveRequest message from the specified reader or buffer.
@@ -1267,7 +1266,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberRemoveResponse message from the specified reader or buffer.
@@ -1311,7 +1310,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberUpdateRequest message from the specified reader or buffer.
@@ -1355,7 +1354,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberUpdateResponse message from the specified reader or buffer.
@@ -1393,7 +1392,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberListRequest message from the specified reader or buffer.
@@ -1437,7 +1436,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberListResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberListResponse message from the specified reader or buffer.
@@ -1475,7 +1474,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberPromoteRequest message from the specified reader or buffer.
@@ -1519,7 +1518,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberPromoteResponse message from the specified reader or buffer.
@@ -1563,7 +1562,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseGrantRequest message from the specified reader or buffer.
@@ -1619,7 +1618,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseGrantResponse message from the specified reader or buffer.
@@ -1657,7 +1656,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseRevokeRequest message from the specified reader or buffer.
@@ -1695,7 +1694,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseRevokeResponse message from the specified reader or buffer.
@@ -1733,7 +1732,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseKeepAliveRequest message from the specified reader or buffer.
@@ -1783,7 +1782,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseKeepAliveResponse message from the specified reader or buffer.
@@ -1827,7 +1826,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseTimeToLiveRequest message from the specified reader or buffer.
@@ -1889,7 +1888,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseTimeToLiveResponse message from the specified reader or buffer.
@@ -1921,7 +1920,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseLeasesRequest message from the specified reader or buffer.
@@ -1959,7 +1958,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseStatus, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseStatus message from the specified reader or buffer.
@@ -2003,7 +2002,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseLeasesResponse message from the specified reader or buffer.
@@ -2060,7 +2059,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAlarmRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmRequest message from the specified reader or buffer.
@@ -2114,7 +2113,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmMember, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAlarmMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmMember message from the specified reader or buffer.
@@ -2158,7 +2157,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IAlarmResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmResponse message from the specified reader or buffer.
@@ -2190,7 +2189,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a StatusRequest message from the specified reader or buffer.
@@ -2300,7 +2299,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a StatusResponse message from the specified reader or buffer.
@@ -2344,7 +2343,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeInfo message from the specified reader or buffer.
@@ -2376,7 +2375,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DefragmentRequest message from the specified reader or buffer.
@@ -2414,7 +2413,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DefragmentResponse message from the specified reader or buffer.
@@ -2446,7 +2445,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashRequest message from the specified reader or buffer.
@@ -2490,7 +2489,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashResponse message from the specified reader or buffer.
@@ -2528,7 +2527,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IHashKVRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashKVRequest message from the specified reader or buffer.
@@ -2584,7 +2583,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IHashKVResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashKVResponse message from the specified reader or buffer.
@@ -2616,7 +2615,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -2672,7 +2671,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SnapshotResponse message from the specified reader or buffer.
@@ -2710,7 +2709,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MoveLeaderRequest message from the specified reader or buffer.
@@ -2748,7 +2747,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MoveLeaderResponse message from the specified reader or buffer.
@@ -2780,7 +2779,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeRequest message from the specified reader or buffer.
@@ -2812,7 +2811,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeResponse message from the specified reader or buffer.
@@ -2865,7 +2864,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2945,7 +2944,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchCreateRequest message from the specified reader or buffer.
@@ -2992,7 +2991,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchCancelRequest message from the specified reader or buffer.
@@ -3024,7 +3023,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchProgressRequest message from the specified reader or buffer.
@@ -3104,7 +3103,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: etcdserverpb.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchResponse message from the specified reader or buffer.
@@ -3176,7 +3175,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IKeyValue, writer?: MessageWriter): MessageWriter;
+        public static encode(message: mvccpb.IKeyValue, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a KeyValue message from the specified reader or buffer.
@@ -3226,7 +3225,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IEvent, writer?: MessageWriter): MessageWriter;
+        public static encode(message: mvccpb.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Event message from the specified reader or buffer.
@@ -3295,7 +3294,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderKey, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.ILeaderKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderKey message from the specified reader or buffer.
@@ -3345,7 +3344,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.ICampaignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CampaignRequest message from the specified reader or buffer.
@@ -3389,7 +3388,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.ICampaignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CampaignResponse message from the specified reader or buffer.
@@ -3433,7 +3432,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.IProclaimRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ProclaimRequest message from the specified reader or buffer.
@@ -3471,7 +3470,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.IProclaimResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ProclaimResponse message from the specified reader or buffer.
@@ -3509,7 +3508,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.ILeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderRequest message from the specified reader or buffer.
@@ -3553,7 +3552,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.ILeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderResponse message from the specified reader or buffer.
@@ -3591,7 +3590,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.IResignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResignRequest message from the specified reader or buffer.
@@ -3629,7 +3628,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3electionpb.IResignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResignResponse message from the specified reader or buffer.
@@ -3677,7 +3676,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3lockpb.ILockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LockRequest message from the specified reader or buffer.
@@ -3721,7 +3720,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3lockpb.ILockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LockResponse message from the specified reader or buffer.
@@ -3759,7 +3758,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3lockpb.IUnlockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an UnlockRequest message from the specified reader or buffer.
@@ -3797,7 +3796,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: v3lockpb.IUnlockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an UnlockResponse message from the specified reader or buffer.

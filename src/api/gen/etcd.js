@@ -1,5 +1,4 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
-import { MessageWriter } from "../message-writer.ts";
 import { toLong, readInt64, readUint64 } from '../int64.ts';
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
@@ -71,7 +70,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -193,7 +192,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -324,7 +323,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AuthStatusResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -470,7 +469,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         ResponseHeader.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -703,7 +702,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -946,7 +945,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1074,7 +1073,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RangeStreamResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1226,7 +1225,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         PutRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1372,7 +1371,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         PutResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1503,7 +1502,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DeleteRangeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1641,7 +1640,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DeleteRangeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1804,7 +1803,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         RequestOp.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1970,7 +1969,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         ResponseOp.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2181,7 +2180,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         Compare.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2395,7 +2394,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         TxnRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2542,7 +2541,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         TxnResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2673,7 +2672,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         CompactionRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2786,7 +2785,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         CompactionResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2931,7 +2930,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         Member.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3078,7 +3077,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberAddRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3213,7 +3212,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberAddResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3335,7 +3334,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberRemoveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3452,7 +3451,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberRemoveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3578,7 +3577,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberUpdateRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3704,7 +3703,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberUpdateResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3820,7 +3819,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberListRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -3937,7 +3936,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberListResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4053,7 +4052,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberPromoteRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4170,7 +4169,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MemberPromoteResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4295,7 +4294,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseGrantRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4435,7 +4434,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseGrantResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4560,7 +4559,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseRevokeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4667,7 +4666,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseRevokeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4774,7 +4773,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseKeepAliveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -4899,7 +4898,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseKeepAliveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5027,7 +5026,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseTimeToLiveRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5177,7 +5176,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseTimeToLiveResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5302,7 +5301,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseLeasesRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5403,7 +5402,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseStatus.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5520,7 +5519,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         LeaseLeasesResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5670,7 +5669,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5814,7 +5813,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmMember.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -5937,7 +5936,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         AlarmResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6044,7 +6043,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         StatusRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6254,7 +6253,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         StatusResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6445,7 +6444,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeInfo.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6549,7 +6548,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DefragmentRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6650,7 +6649,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DefragmentResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6748,7 +6747,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6858,7 +6857,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -6971,7 +6970,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashKVRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7105,7 +7104,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         HashKVResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7221,7 +7220,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         SnapshotRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7349,7 +7348,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         SnapshotResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7474,7 +7473,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MoveLeaderRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7581,7 +7580,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         MoveLeaderResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7679,7 +7678,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7771,7 +7770,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         DowngradeResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -7904,7 +7903,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8087,7 +8086,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchCreateRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8267,7 +8266,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchCancelRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8365,7 +8364,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchProgressRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8530,7 +8529,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          */
         WatchResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8739,7 +8738,7 @@ export const mvccpb = $root.mvccpb = (() => {
          */
         KeyValue.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -8894,7 +8893,7 @@ export const mvccpb = $root.mvccpb = (() => {
          */
         Event.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9066,7 +9065,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderKey.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9209,7 +9208,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         CampaignRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9337,7 +9336,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         CampaignResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9459,7 +9458,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ProclaimRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9572,7 +9571,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ProclaimResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9679,7 +9678,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9795,7 +9794,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         LeaderResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -9908,7 +9907,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ResignRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10015,7 +10014,7 @@ export const v3electionpb = $root.v3electionpb = (() => {
          */
         ResignResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10143,7 +10142,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         LockRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10265,7 +10264,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         LockResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10378,7 +10377,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         UnlockRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -10485,7 +10484,7 @@ export const v3lockpb = $root.v3lockpb = (() => {
          */
         UnlockResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)

@@ -1,5 +1,4 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
-import { MessageWriter } from "../message-writer.ts";
 import * as $protobuf from "protobufjs";
 /** Namespace api. */
 export namespace api {
@@ -54,7 +53,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IRequestId, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IRequestId, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RequestId message from the specified reader or buffer.
@@ -126,7 +125,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ICondition, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.ICondition, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Condition message from the specified reader or buffer.
@@ -189,7 +188,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IAuthor, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IAuthor, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Author message from the specified reader or buffer.
@@ -294,7 +293,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IItem, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Item message from the specified reader or buffer.
@@ -363,7 +362,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IGetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetRequest message from the specified reader or buffer.
@@ -414,7 +413,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IListRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ListRequest message from the specified reader or buffer.
@@ -519,7 +518,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IGetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetResponse message from the specified reader or buffer.
@@ -618,7 +617,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.ISetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SetRequest message from the specified reader or buffer.
@@ -687,7 +686,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.ISetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SetResponse message from the specified reader or buffer.
@@ -762,7 +761,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteRequest, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IDeleteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRequest message from the specified reader or buffer.
@@ -825,7 +824,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IDeleteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteResponse message from the specified reader or buffer.
@@ -882,7 +881,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IServer, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IServer, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Server message from the specified reader or buffer.
@@ -933,7 +932,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetServersResponse, writer?: MessageWriter): MessageWriter;
+        public static encode(message: api.IGetServersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetServersResponse message from the specified reader or buffer.
@@ -997,7 +996,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyRange, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeyRange, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyRange message from the specified reader or buffer.
@@ -1132,7 +1131,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RangeRequest message from the specified reader or buffer.
@@ -1231,7 +1230,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RangeResponse message from the specified reader or buffer.
@@ -1282,7 +1281,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyGroup, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeyGroup, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyGroup message from the specified reader or buffer.
@@ -1351,7 +1350,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -1402,7 +1401,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -1477,7 +1476,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITouchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchRequest message from the specified reader or buffer.
@@ -1534,7 +1533,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITouchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchResponse message from the specified reader or buffer.
@@ -1603,7 +1602,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIncrementRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IIncrementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IncrementRequest message from the specified reader or buffer.
@@ -1681,7 +1680,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompare, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Compare message from the specified reader or buffer.
@@ -1776,7 +1775,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperation, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Operation message from the specified reader or buffer.
@@ -1860,7 +1859,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationResult, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOperationResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OperationResult message from the specified reader or buffer.
@@ -1923,7 +1922,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFailure, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IFailure, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Failure message from the specified reader or buffer.
@@ -1998,7 +1997,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnRequest message from the specified reader or buffer.
@@ -2055,7 +2054,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnResponse message from the specified reader or buffer.
@@ -2100,7 +2099,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IBatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BatchRequest message from the specified reader or buffer.
@@ -2145,7 +2144,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IBatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BatchResponse message from the specified reader or buffer.
@@ -2190,7 +2189,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPipelineRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelineRequest message from the specified reader or buffer.
@@ -2241,7 +2240,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedOperation, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPipelinedOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelinedOperation message from the specified reader or buffer.
@@ -2286,7 +2285,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPipelineResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelineResponse message from the specified reader or buffer.
@@ -2337,7 +2336,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedResult, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPipelinedResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelinedResult message from the specified reader or buffer.
@@ -2412,7 +2411,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IImportRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportRequest message from the specified reader or buffer.
@@ -2469,7 +2468,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportedItem, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IImportedItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportedItem message from the specified reader or buffer.
@@ -2526,7 +2525,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IImportResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportResponse message from the specified reader or buffer.
@@ -2601,7 +2600,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2670,7 +2669,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchResponse message from the specified reader or buffer.
@@ -2745,7 +2744,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchEvent, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWatchEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchEvent message from the specified reader or buffer.
@@ -2799,7 +2798,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOutcomeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OutcomeRequest message from the specified reader or buffer.
@@ -2856,7 +2855,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOutcomeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OutcomeResponse message from the specified reader or buffer.
@@ -2901,7 +2900,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISessionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SessionsRequest message from the specified reader or buffer.
@@ -2952,7 +2951,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISessionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SessionsResponse message from the specified reader or buffer.
@@ -3021,7 +3020,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISession, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISession, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Session message from the specified reader or buffer.
@@ -3072,7 +3071,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGrantLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseRequest message from the specified reader or buffer.
@@ -3129,7 +3128,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGrantLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseResponse message from the specified reader or buffer.
@@ -3174,7 +3173,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeepLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseRequest message from the specified reader or buffer.
@@ -3219,7 +3218,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeepLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseResponse message from the specified reader or buffer.
@@ -3270,7 +3269,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseRequest message from the specified reader or buffer.
@@ -3321,7 +3320,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseResponse message from the specified reader or buffer.
@@ -3372,7 +3371,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasesRequest message from the specified reader or buffer.
@@ -3417,7 +3416,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasesResponse message from the specified reader or buffer.
@@ -3498,7 +3497,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILease, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Lease message from the specified reader or buffer.
@@ -3537,7 +3536,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.INewChangesetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NewChangesetRequest message from the specified reader or buffer.
@@ -3582,7 +3581,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.INewChangesetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NewChangesetResponse message from the specified reader or buffer.
@@ -3633,7 +3632,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IVersionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a VersionsRequest message from the specified reader or buffer.
@@ -3696,7 +3695,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IVersionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a VersionsResponse message from the specified reader or buffer.
@@ -3747,7 +3746,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpans, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeasedSpans, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasedSpans message from the specified reader or buffer.
@@ -3804,7 +3803,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpan, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeasedSpan, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasedSpan message from the specified reader or buffer.
@@ -3870,7 +3869,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevisionAtRequest message from the specified reader or buffer.
@@ -3921,7 +3920,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevisionAtResponse message from the specified reader or buffer.
@@ -3960,7 +3959,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionRequest message from the specified reader or buffer.
@@ -4005,7 +4004,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRetentionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionResponse message from the specified reader or buffer.
@@ -4080,7 +4079,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRule, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRetentionRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionRule message from the specified reader or buffer.
@@ -4137,7 +4136,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetRetentionRequest message from the specified reader or buffer.
@@ -4182,7 +4181,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPurgeRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPurgeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PurgeRequest message from the specified reader or buffer.
@@ -4239,7 +4238,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForgetResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IForgetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForgetResponse message from the specified reader or buffer.
@@ -4290,7 +4289,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatusRequest message from the specified reader or buffer.
@@ -4629,7 +4628,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatusResponse message from the specified reader or buffer.
@@ -4674,7 +4673,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGossipKeys, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GossipKeys message from the specified reader or buffer.
@@ -4749,7 +4748,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryUsage, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IMemoryUsage, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MemoryUsage message from the specified reader or buffer.
@@ -4806,7 +4805,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryConsumer, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IMemoryConsumer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MemoryConsumer message from the specified reader or buffer.
@@ -4875,7 +4874,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICallQueue, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICallQueue, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CallQueue message from the specified reader or buffer.
@@ -4944,7 +4943,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientUsage, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IClientUsage, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientUsage message from the specified reader or buffer.
@@ -5019,7 +5018,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAlarm, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IAlarm, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Alarm message from the specified reader or buffer.
@@ -5088,7 +5087,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupStatus, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IBackupStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupStatus message from the specified reader or buffer.
@@ -5151,7 +5150,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITlsFiles, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITlsFiles, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TlsFiles message from the specified reader or buffer.
@@ -5208,7 +5207,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationLists, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevocationLists, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevocationLists message from the specified reader or buffer.
@@ -5265,7 +5264,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRules, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IAccessRules, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AccessRules message from the specified reader or buffer.
@@ -5358,7 +5357,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPeerProgress, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPeerProgress, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PeerProgress message from the specified reader or buffer.
@@ -5433,7 +5432,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftServer, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRaftServer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftServer message from the specified reader or buffer.
@@ -5496,7 +5495,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IAddMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AddMemberRequest message from the specified reader or buffer.
@@ -5535,7 +5534,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IAddMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AddMemberResponse message from the specified reader or buffer.
@@ -5580,7 +5579,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPromoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PromoteMemberRequest message from the specified reader or buffer.
@@ -5619,7 +5618,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPromoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PromoteMemberResponse message from the specified reader or buffer.
@@ -5664,7 +5663,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDemoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DemoteMemberRequest message from the specified reader or buffer.
@@ -5703,7 +5702,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDemoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DemoteMemberResponse message from the specified reader or buffer.
@@ -5748,7 +5747,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRemoveMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveMemberRequest message from the specified reader or buffer.
@@ -5787,7 +5786,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRemoveMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveMemberResponse message from the specified reader or buffer.
@@ -5832,7 +5831,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TransferLeadershipRequest message from the specified reader or buffer.
@@ -5877,7 +5876,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TransferLeadershipResponse message from the specified reader or buffer.
@@ -5916,7 +5915,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStepDownRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StepDownRequest message from the specified reader or buffer.
@@ -5955,7 +5954,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStepDownResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StepDownResponse message from the specified reader or buffer.
@@ -6012,7 +6011,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEventsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IClusterEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClusterEventsRequest message from the specified reader or buffer.
@@ -6093,7 +6092,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEvent, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IClusterEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClusterEvent message from the specified reader or buffer.
@@ -6144,7 +6143,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStatsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatsRequest message from the specified reader or buffer.
@@ -6249,7 +6248,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsBucket, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStatsBucket, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatsBucket message from the specified reader or buffer.
@@ -6324,7 +6323,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationStats, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOperationStats, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OperationStats message from the specified reader or buffer.
@@ -6375,7 +6374,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a HashRequest message from the specified reader or buffer.
@@ -6450,7 +6449,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a HashResponse message from the specified reader or buffer.
@@ -6495,7 +6494,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRaftLogRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogRequest message from the specified reader or buffer.
@@ -6546,7 +6545,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRaftLogResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogResponse message from the specified reader or buffer.
@@ -6621,7 +6620,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogEntry, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRaftLogEntry, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogEntry message from the specified reader or buffer.
@@ -6666,7 +6665,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.INodeInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NodeInfoRequest message from the specified reader or buffer.
@@ -6783,7 +6782,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.INodeInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NodeInfoResponse message from the specified reader or buffer.
@@ -6834,7 +6833,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IConnectedName, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IConnectedName, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ConnectedName message from the specified reader or buffer.
@@ -6903,7 +6902,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICertificateInfo, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICertificateInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CertificateInfo message from the specified reader or buffer.
@@ -6948,7 +6947,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOkToStopRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OkToStopRequest message from the specified reader or buffer.
@@ -7017,7 +7016,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IOkToStopResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OkToStopResponse message from the specified reader or buffer.
@@ -7062,7 +7061,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SaveSnapshotRequest message from the specified reader or buffer.
@@ -7122,7 +7121,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotPart, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotPart, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotPart message from the specified reader or buffer.
@@ -7203,7 +7202,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotSummary, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotSummary, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotSummary message from the specified reader or buffer.
@@ -7269,7 +7268,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreSnapshotRequest message from the specified reader or buffer.
@@ -7326,7 +7325,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreStart, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRestoreStart, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreStart message from the specified reader or buffer.
@@ -7383,7 +7382,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupSize, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IBackupSize, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupSize message from the specified reader or buffer.
@@ -7440,7 +7439,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IItemTotals, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IItemTotals, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ItemTotals message from the specified reader or buffer.
@@ -7503,7 +7502,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreSnapshotResponse message from the specified reader or buffer.
@@ -7542,7 +7541,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICompactRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CompactRequest message from the specified reader or buffer.
@@ -7587,7 +7586,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICompactResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CompactResponse message from the specified reader or buffer.
@@ -7626,7 +7625,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IReloadRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ReloadRequest message from the specified reader or buffer.
@@ -7665,7 +7664,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IReloadResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ReloadResponse message from the specified reader or buffer.
@@ -7710,7 +7709,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetLogLevelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetLogLevelRequest message from the specified reader or buffer.
@@ -7755,7 +7754,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetLogLevelResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetLogLevelResponse message from the specified reader or buffer.
@@ -7800,7 +7799,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDrainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DrainRequest message from the specified reader or buffer.
@@ -7839,7 +7838,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDrainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DrainResponse message from the specified reader or buffer.
@@ -7878,7 +7877,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWhoAmIRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoAmIRequest message from the specified reader or buffer.
@@ -7959,7 +7958,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWhoAmIResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoAmIResponse message from the specified reader or buffer.
@@ -8016,7 +8015,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IExplainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExplainRequest message from the specified reader or buffer.
@@ -8103,7 +8102,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IExplainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExplainResponse message from the specified reader or buffer.
@@ -8154,7 +8153,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWhoCanRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoCanRequest message from the specified reader or buffer.
@@ -8217,7 +8216,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWhoCanResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoCanResponse message from the specified reader or buffer.
@@ -8280,7 +8279,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPartialAccess, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPartialAccess, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PartialAccess message from the specified reader or buffer.
@@ -8319,7 +8318,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetPolicyRequest message from the specified reader or buffer.
@@ -8388,7 +8387,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetPolicyResponse message from the specified reader or buffer.
@@ -8451,7 +8450,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetPolicyRequest message from the specified reader or buffer.
@@ -8508,7 +8507,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetPolicyResponse message from the specified reader or buffer.
@@ -8547,7 +8546,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetRotationRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGetRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetRotationRequest message from the specified reader or buffer.
@@ -8634,7 +8633,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationStatus, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRotationStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationStatus message from the specified reader or buffer.
@@ -8691,7 +8690,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationRequest message from the specified reader or buffer.
@@ -8736,7 +8735,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRotationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationResponse message from the specified reader or buffer.
@@ -8829,7 +8828,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubject, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISubject, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Subject message from the specified reader or buffer.
@@ -8880,7 +8879,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRule, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IAccessRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AccessRule message from the specified reader or buffer.
@@ -8949,7 +8948,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IToken, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Token message from the specified reader or buffer.
@@ -9012,7 +9011,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssuedCertificate, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IIssuedCertificate, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssuedCertificate message from the specified reader or buffer.
@@ -9051,7 +9050,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListSubjectsRequest message from the specified reader or buffer.
@@ -9096,7 +9095,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListSubjectsResponse message from the specified reader or buffer.
@@ -9189,7 +9188,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ChangeSubjectRequest message from the specified reader or buffer.
@@ -9246,7 +9245,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssueCertificateRequest message from the specified reader or buffer.
@@ -9309,7 +9308,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssueCertificateResponse message from the specified reader or buffer.
@@ -9360,7 +9359,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveSubjectRequest message from the specified reader or buffer.
@@ -9423,7 +9422,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubjectResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISubjectResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SubjectResponse message from the specified reader or buffer.
@@ -9474,7 +9473,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetTokenAuthRequest message from the specified reader or buffer.
@@ -9519,7 +9518,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetTokenAuthResponse message from the specified reader or buffer.
@@ -9576,7 +9575,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CreateTokenRequest message from the specified reader or buffer.
@@ -9621,7 +9620,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeTokenRequest message from the specified reader or buffer.
@@ -9678,7 +9677,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITokenResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TokenResponse message from the specified reader or buffer.
@@ -9741,7 +9740,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocation, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Revocation message from the specified reader or buffer.
@@ -9810,7 +9809,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationTarget, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevocationTarget, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevocationTarget message from the specified reader or buffer.
@@ -9861,7 +9860,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeCertificatesRequest message from the specified reader or buffer.
@@ -9912,7 +9911,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeCertificatesResponse message from the specified reader or buffer.
@@ -9971,7 +9970,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Result message from the specified reader or buffer.
@@ -10011,7 +10010,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListRevocationsRequest message from the specified reader or buffer.
@@ -10056,7 +10055,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListRevocationsResponse message from the specified reader or buffer.
@@ -10095,7 +10094,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IMembersRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MembersRequest message from the specified reader or buffer.
@@ -10152,7 +10151,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IMembersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MembersResponse message from the specified reader or buffer.
@@ -10227,7 +10226,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolMember, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPoolMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PoolMember message from the specified reader or buffer.
@@ -10278,7 +10277,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRttRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RttRequest message from the specified reader or buffer.
@@ -10323,7 +10322,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRttResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RttResponse message from the specified reader or buffer.
@@ -10362,7 +10361,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IEventsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an EventsRequest message from the specified reader or buffer.
@@ -10431,7 +10430,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolEvent, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IPoolEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PoolEvent message from the specified reader or buffer.
@@ -10476,7 +10475,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IJoinRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinRequest message from the specified reader or buffer.
@@ -10521,7 +10520,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IJoinResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinResponse message from the specified reader or buffer.
@@ -10572,7 +10571,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResult, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IJoinResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinResult message from the specified reader or buffer.
@@ -10623,7 +10622,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IForceLeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForceLeaveRequest message from the specified reader or buffer.
@@ -10662,7 +10661,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IForceLeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForceLeaveResponse message from the specified reader or buffer.
@@ -10701,7 +10700,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeaveRequest message from the specified reader or buffer.
@@ -10740,7 +10739,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ILeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeaveResponse message from the specified reader or buffer.
@@ -10791,7 +10790,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeysRequest message from the specified reader or buffer.
@@ -10836,7 +10835,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeysResponse message from the specified reader or buffer.
@@ -10905,7 +10904,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyAnswer, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeyAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyAnswer message from the specified reader or buffer.
@@ -10956,7 +10955,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISendEventRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SendEventRequest message from the specified reader or buffer.
@@ -10995,7 +10994,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISendEventResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SendEventResponse message from the specified reader or buffer.
@@ -11046,7 +11045,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IQueryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a QueryRequest message from the specified reader or buffer.
@@ -11103,7 +11102,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryAnswer, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IQueryAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a QueryAnswer message from the specified reader or buffer.
@@ -11184,7 +11183,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitation, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Invitation message from the specified reader or buffer.
@@ -11241,7 +11240,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CreateInvitationRequest message from the specified reader or buffer.
@@ -11316,7 +11315,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an InvitationResponse message from the specified reader or buffer.
@@ -11355,7 +11354,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListInvitationsRequest message from the specified reader or buffer.
@@ -11400,7 +11399,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListInvitationsResponse message from the specified reader or buffer.
@@ -11445,7 +11444,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeInvitationRequest message from the specified reader or buffer.
@@ -11526,7 +11525,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RedeemInvitationRequest message from the specified reader or buffer.
@@ -11619,7 +11618,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RedeemInvitationResponse message from the specified reader or buffer.
@@ -11694,7 +11693,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationToken, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IInvitationToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an InvitationToken message from the specified reader or buffer.
@@ -11757,7 +11756,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRound, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRound, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Round message from the specified reader or buffer.
@@ -11925,7 +11924,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ICommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Command message from the specified reader or buffer.
@@ -11982,7 +11981,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStateLimits, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStateLimits, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StateLimits message from the specified reader or buffer.
@@ -12039,7 +12038,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoreCeiling, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStoreCeiling, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoreCeiling message from the specified reader or buffer.
@@ -12102,7 +12101,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRequestKey, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRequestKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RequestKey message from the specified reader or buffer.
@@ -12174,7 +12173,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWriteCondition, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IWriteCondition, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WriteCondition message from the specified reader or buffer.
@@ -12279,7 +12278,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetCommand message from the specified reader or buffer.
@@ -12336,7 +12335,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDeleteCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteCommand message from the specified reader or buffer.
@@ -12393,7 +12392,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IDeleteRangeCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeCommand message from the specified reader or buffer.
@@ -12450,7 +12449,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITouchCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchCommand message from the specified reader or buffer.
@@ -12507,7 +12506,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnCommand message from the specified reader or buffer.
@@ -12597,7 +12596,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCompare, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnCompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnCompare message from the specified reader or buffer.
@@ -12681,7 +12680,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnOperation, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnOperation message from the specified reader or buffer.
@@ -12738,7 +12737,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRange, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ITxnRange, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnRange message from the specified reader or buffer.
@@ -12801,7 +12800,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IGrantLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseCommand message from the specified reader or buffer.
@@ -12846,7 +12845,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeepLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseCommand message from the specified reader or buffer.
@@ -12891,7 +12890,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseCommand message from the specified reader or buffer.
@@ -12936,7 +12935,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExpireCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IExpireCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExpireCommand message from the specified reader or buffer.
@@ -13005,7 +13004,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStageRestoreCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStageRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StageRestoreCommand message from the specified reader or buffer.
@@ -13092,7 +13091,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedKey, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStagedKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StagedKey message from the specified reader or buffer.
@@ -13155,7 +13154,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedLease, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStagedLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StagedLease message from the specified reader or buffer.
@@ -13242,7 +13241,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFinishRestoreCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IFinishRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a FinishRestoreCommand message from the specified reader or buffer.
@@ -13311,7 +13310,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetSubjectCommand message from the specified reader or buffer.
@@ -13464,7 +13463,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRecord, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotRecord, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotRecord message from the specified reader or buffer.
@@ -13518,7 +13517,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKept, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKept, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Kept message from the specified reader or buffer.
@@ -13587,7 +13586,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptRule, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeptRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeptRule message from the specified reader or buffer.
@@ -13692,7 +13691,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptVersion, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IKeptVersion, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeptVersion message from the specified reader or buffer.
@@ -13881,7 +13880,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotHeader, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotHeader, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotHeader message from the specified reader or buffer.
@@ -13944,7 +13943,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClockEpoch, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IClockEpoch, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClockEpoch message from the specified reader or buffer.
@@ -14013,7 +14012,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotLease, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotLease message from the specified reader or buffer.
@@ -14076,7 +14075,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotClient, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotClient, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotClient message from the specified reader or buffer.
@@ -14139,7 +14138,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRequest, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -14289,7 +14288,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedOutcome, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRememberedOutcome, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedOutcome message from the specified reader or buffer.
@@ -14340,7 +14339,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedLease, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRememberedLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedLease message from the specified reader or buffer.
@@ -14421,7 +14420,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedItem, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRememberedItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedItem message from the specified reader or buffer.
@@ -14472,7 +14471,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedTxn, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRememberedTxn, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedTxn message from the specified reader or buffer.
@@ -14532,7 +14531,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedResult, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IRememberedResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedResult message from the specified reader or buffer.
@@ -14595,7 +14594,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubjects, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStoredSubjects, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredSubjects message from the specified reader or buffer.
@@ -14688,7 +14687,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredTrust, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStoredTrust, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredTrust message from the specified reader or buffer.
@@ -14753,7 +14752,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Rotation message from the specified reader or buffer.
@@ -14816,7 +14815,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Revocation message from the specified reader or buffer.
@@ -14903,7 +14902,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an Invitation message from the specified reader or buffer.
@@ -14991,7 +14990,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubject, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IStoredSubject, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredSubject message from the specified reader or buffer.
@@ -15044,7 +15043,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Rule message from the specified reader or buffer.
@@ -15113,7 +15112,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Token message from the specified reader or buffer.
@@ -15176,7 +15175,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Certificate message from the specified reader or buffer.
@@ -15294,7 +15293,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedCall, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IForwardedCall, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForwardedCall message from the specified reader or buffer.
@@ -15363,7 +15362,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedAnswer, writer?: MessageWriter): MessageWriter;
+            public static encode(message: mokv.v1.IForwardedAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForwardedAnswer message from the specified reader or buffer.
@@ -15416,7 +15415,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: MessageWriter): MessageWriter;
+                public static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Trailer message from the specified reader or buffer.
@@ -15473,7 +15472,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a HealthCheckRequest message from the specified reader or buffer.
@@ -15518,7 +15517,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a HealthCheckResponse message from the specified reader or buffer.
@@ -15615,7 +15614,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServerReflectionRequest message from the specified reader or buffer.
@@ -15666,7 +15665,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ExtensionRequest message from the specified reader or buffer.
@@ -15744,7 +15743,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServerReflectionResponse message from the specified reader or buffer.
@@ -15789,7 +15788,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a FileDescriptorResponse message from the specified reader or buffer.
@@ -15840,7 +15839,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ExtensionNumberResponse message from the specified reader or buffer.
@@ -15885,7 +15884,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ListServiceResponse message from the specified reader or buffer.
@@ -15930,7 +15929,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServiceResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServiceResponse message from the specified reader or buffer.
@@ -15981,7 +15980,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IErrorResponse, writer?: MessageWriter): MessageWriter;
+                public static encode(message: grpc.reflection.v1.IErrorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ErrorResponse message from the specified reader or buffer.
@@ -16029,7 +16028,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IEmpty, writer?: MessageWriter): MessageWriter;
+            public static encode(message: google.protobuf.IEmpty, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Empty message from the specified reader or buffer.
@@ -16080,7 +16079,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IAny, writer?: MessageWriter): MessageWriter;
+            public static encode(message: google.protobuf.IAny, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Any message from the specified reader or buffer.
@@ -16141,7 +16140,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IStatus, writer?: MessageWriter): MessageWriter;
+            public static encode(message: google.rpc.IStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Status message from the specified reader or buffer.
@@ -16198,7 +16197,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IErrorInfo, writer?: MessageWriter): MessageWriter;
+            public static encode(message: google.rpc.IErrorInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ErrorInfo message from the specified reader or buffer.

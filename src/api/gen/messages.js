@@ -1,5 +1,4 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
-import { MessageWriter } from "../message-writer.ts";
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
 
@@ -105,7 +104,7 @@ export const api = $root.api = (() => {
          */
         RequestId.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -286,7 +285,7 @@ export const api = $root.api = (() => {
          */
         Condition.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -456,7 +455,7 @@ export const api = $root.api = (() => {
          */
         Author.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -710,7 +709,7 @@ export const api = $root.api = (() => {
          */
         Item.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -925,7 +924,7 @@ export const api = $root.api = (() => {
          */
         GetRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1077,7 +1076,7 @@ export const api = $root.api = (() => {
          */
         ListRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1313,7 +1312,7 @@ export const api = $root.api = (() => {
          */
         GetResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1573,7 +1572,7 @@ export const api = $root.api = (() => {
          */
         SetRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1782,7 +1781,7 @@ export const api = $root.api = (() => {
          */
         SetResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -1970,7 +1969,7 @@ export const api = $root.api = (() => {
          */
         DeleteRequest.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2146,7 +2145,7 @@ export const api = $root.api = (() => {
          */
         DeleteResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2301,7 +2300,7 @@ export const api = $root.api = (() => {
          */
         Server.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2442,7 +2441,7 @@ export const api = $root.api = (() => {
          */
         GetServersResponse.encode = function encode(message, writer, q) {
             if (!writer)
-                writer = new MessageWriter();
+                writer = $Writer.create();
             if (q === undefined)
                 q = 0;
             if (q > $util.recursionLimit)
@@ -2609,7 +2608,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyRange.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -2884,7 +2883,7 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3191,7 +3190,7 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3379,7 +3378,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyGroup.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3540,7 +3539,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3692,7 +3691,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -3862,7 +3861,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4044,7 +4043,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4211,7 +4210,7 @@ export const mokv = $root.mokv = (() => {
              */
             IncrementRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4413,7 +4412,7 @@ export const mokv = $root.mokv = (() => {
              */
             Compare.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4648,7 +4647,7 @@ export const mokv = $root.mokv = (() => {
              */
             Operation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -4871,7 +4870,7 @@ export const mokv = $root.mokv = (() => {
              */
             OperationResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5054,7 +5053,7 @@ export const mokv = $root.mokv = (() => {
              */
             Failure.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5267,7 +5266,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5444,7 +5443,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5579,7 +5578,7 @@ export const mokv = $root.mokv = (() => {
              */
             BatchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5702,7 +5701,7 @@ export const mokv = $root.mokv = (() => {
              */
             BatchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5825,7 +5824,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelineRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -5956,7 +5955,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelinedOperation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6082,7 +6081,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelineResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6213,7 +6212,7 @@ export const mokv = $root.mokv = (() => {
              */
             PipelinedResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6384,7 +6383,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6554,7 +6553,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportedItem.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6703,7 +6702,7 @@ export const mokv = $root.mokv = (() => {
              */
             ImportResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -6879,7 +6878,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7065,7 +7064,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7258,7 +7257,7 @@ export const mokv = $root.mokv = (() => {
              */
             WatchEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7409,7 +7408,7 @@ export const mokv = $root.mokv = (() => {
              */
             OutcomeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7546,7 +7545,7 @@ export const mokv = $root.mokv = (() => {
              */
             OutcomeResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7677,7 +7676,7 @@ export const mokv = $root.mokv = (() => {
              */
             SessionsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7806,7 +7805,7 @@ export const mokv = $root.mokv = (() => {
              */
             SessionsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -7970,7 +7969,7 @@ export const mokv = $root.mokv = (() => {
              */
             Session.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8122,7 +8121,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8265,7 +8264,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8396,7 +8395,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8515,7 +8514,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8643,7 +8642,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8777,7 +8776,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -8911,7 +8910,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasesRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9037,7 +9036,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasesResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9223,7 +9222,7 @@ export const mokv = $root.mokv = (() => {
              */
             Lease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9372,7 +9371,7 @@ export const mokv = $root.mokv = (() => {
              */
             NewChangesetRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9485,7 +9484,7 @@ export const mokv = $root.mokv = (() => {
              */
             NewChangesetResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9613,7 +9612,7 @@ export const mokv = $root.mokv = (() => {
              */
             VersionsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9767,7 +9766,7 @@ export const mokv = $root.mokv = (() => {
              */
             VersionsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -9920,7 +9919,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasedSpans.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10066,7 +10065,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeasedSpan.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10238,7 +10237,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevisionAtRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10384,7 +10383,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevisionAtResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10500,7 +10499,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10614,7 +10613,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10781,7 +10780,7 @@ export const mokv = $root.mokv = (() => {
              */
             RetentionRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -10948,7 +10947,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetRetentionRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11079,7 +11078,7 @@ export const mokv = $root.mokv = (() => {
              */
             PurgeRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11216,7 +11215,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForgetResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11365,7 +11364,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatusRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -11987,7 +11986,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12416,7 +12415,7 @@ export const mokv = $root.mokv = (() => {
              */
             GossipKeys.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12585,7 +12584,7 @@ export const mokv = $root.mokv = (() => {
              */
             MemoryUsage.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12758,7 +12757,7 @@ export const mokv = $root.mokv = (() => {
              */
             MemoryConsumer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -12925,7 +12924,7 @@ export const mokv = $root.mokv = (() => {
              */
             CallQueue.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13104,7 +13103,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClientUsage.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13292,7 +13291,7 @@ export const mokv = $root.mokv = (() => {
              */
             Alarm.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13478,7 +13477,7 @@ export const mokv = $root.mokv = (() => {
              */
             BackupStatus.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13652,7 +13651,7 @@ export const mokv = $root.mokv = (() => {
              */
             TlsFiles.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13810,7 +13809,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevocationLists.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -13959,7 +13958,7 @@ export const mokv = $root.mokv = (() => {
              */
             AccessRules.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14183,7 +14182,7 @@ export const mokv = $root.mokv = (() => {
              */
             PeerProgress.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14410,7 +14409,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftServer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14586,7 +14585,7 @@ export const mokv = $root.mokv = (() => {
              */
             AddMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14714,7 +14713,7 @@ export const mokv = $root.mokv = (() => {
              */
             AddMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14827,7 +14826,7 @@ export const mokv = $root.mokv = (() => {
              */
             PromoteMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -14937,7 +14936,7 @@ export const mokv = $root.mokv = (() => {
              */
             PromoteMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15050,7 +15049,7 @@ export const mokv = $root.mokv = (() => {
              */
             DemoteMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15160,7 +15159,7 @@ export const mokv = $root.mokv = (() => {
              */
             DemoteMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15273,7 +15272,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveMemberRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15383,7 +15382,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveMemberResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15496,7 +15495,7 @@ export const mokv = $root.mokv = (() => {
              */
             TransferLeadershipRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15615,7 +15614,7 @@ export const mokv = $root.mokv = (() => {
              */
             TransferLeadershipResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15725,7 +15724,7 @@ export const mokv = $root.mokv = (() => {
              */
             StepDownRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15829,7 +15828,7 @@ export const mokv = $root.mokv = (() => {
              */
             StepDownResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -15960,7 +15959,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClusterEventsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16146,7 +16145,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClusterEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16338,7 +16337,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16563,7 +16562,7 @@ export const mokv = $root.mokv = (() => {
              */
             StatsBucket.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16790,7 +16789,7 @@ export const mokv = $root.mokv = (() => {
              */
             OperationStats.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -16948,7 +16947,7 @@ export const mokv = $root.mokv = (() => {
              */
             HashRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17118,7 +17117,7 @@ export const mokv = $root.mokv = (() => {
              */
             HashResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17267,7 +17266,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17396,7 +17395,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17569,7 +17568,7 @@ export const mokv = $root.mokv = (() => {
              */
             RaftLogEntry.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17718,7 +17717,7 @@ export const mokv = $root.mokv = (() => {
              */
             NodeInfoRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -17949,7 +17948,7 @@ export const mokv = $root.mokv = (() => {
              */
             NodeInfoResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18186,7 +18185,7 @@ export const mokv = $root.mokv = (() => {
              */
             ConnectedName.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18347,7 +18346,7 @@ export const mokv = $root.mokv = (() => {
              */
             CertificateInfo.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18491,7 +18490,7 @@ export const mokv = $root.mokv = (() => {
              */
             OkToStopRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18649,7 +18648,7 @@ export const mokv = $root.mokv = (() => {
              */
             OkToStopResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18792,7 +18791,7 @@ export const mokv = $root.mokv = (() => {
              */
             SaveSnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -18943,7 +18942,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotPart.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19128,7 +19127,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotSummary.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19324,7 +19323,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreSnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19488,7 +19487,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreStart.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19637,7 +19636,7 @@ export const mokv = $root.mokv = (() => {
              */
             BackupSize.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19786,7 +19785,7 @@ export const mokv = $root.mokv = (() => {
              */
             ItemTotals.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -19944,7 +19943,7 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreSnapshotResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20072,7 +20071,7 @@ export const mokv = $root.mokv = (() => {
              */
             CompactRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20185,7 +20184,7 @@ export const mokv = $root.mokv = (() => {
              */
             CompactResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20295,7 +20294,7 @@ export const mokv = $root.mokv = (() => {
              */
             ReloadRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20399,7 +20398,7 @@ export const mokv = $root.mokv = (() => {
              */
             ReloadResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20512,7 +20511,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetLogLevelRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20631,7 +20630,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetLogLevelResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20750,7 +20749,7 @@ export const mokv = $root.mokv = (() => {
              */
             DrainRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20860,7 +20859,7 @@ export const mokv = $root.mokv = (() => {
              */
             DrainResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -20964,7 +20963,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoAmIRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21142,7 +21141,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoAmIResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21321,7 +21320,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExplainRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21519,7 +21518,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExplainResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21701,7 +21700,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoCanRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -21856,7 +21855,7 @@ export const mokv = $root.mokv = (() => {
              */
             WhoCanResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22031,7 +22030,7 @@ export const mokv = $root.mokv = (() => {
              */
             PartialAccess.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22165,7 +22164,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetPolicyRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22314,7 +22313,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetPolicyResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22493,7 +22492,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetPolicyRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22649,7 +22648,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetPolicyResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22774,7 +22773,7 @@ export const mokv = $root.mokv = (() => {
              */
             GetRotationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -22951,7 +22950,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationStatus.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23133,7 +23132,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23264,7 +23263,7 @@ export const mokv = $root.mokv = (() => {
              */
             RotationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23460,7 +23459,7 @@ export const mokv = $root.mokv = (() => {
              */
             Subject.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23651,7 +23650,7 @@ export const mokv = $root.mokv = (() => {
              */
             AccessRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23812,7 +23811,7 @@ export const mokv = $root.mokv = (() => {
              */
             Token.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -23982,7 +23981,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssuedCertificate.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24110,7 +24109,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListSubjectsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24224,7 +24223,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListSubjectsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24431,7 +24430,7 @@ export const mokv = $root.mokv = (() => {
              */
             ChangeSubjectRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24628,7 +24627,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssueCertificateRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24787,7 +24786,7 @@ export const mokv = $root.mokv = (() => {
              */
             IssueCertificateResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -24936,7 +24935,7 @@ export const mokv = $root.mokv = (() => {
              */
             RemoveSubjectRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25089,7 +25088,7 @@ export const mokv = $root.mokv = (() => {
              */
             SubjectResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25238,7 +25237,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetTokenAuthRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25364,7 +25363,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetTokenAuthResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25504,7 +25503,7 @@ export const mokv = $root.mokv = (() => {
              */
             CreateTokenRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25635,7 +25634,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeTokenRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25773,7 +25772,7 @@ export const mokv = $root.mokv = (() => {
              */
             TokenResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -25934,7 +25933,7 @@ export const mokv = $root.mokv = (() => {
              */
             Revocation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26107,7 +26106,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevocationTarget.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26260,7 +26259,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeCertificatesRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26399,7 +26398,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeCertificatesResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26546,7 +26545,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Result.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -26674,7 +26673,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListRevocationsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26788,7 +26787,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListRevocationsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -26901,7 +26900,7 @@ export const mokv = $root.mokv = (() => {
              */
             MembersRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27033,7 +27032,7 @@ export const mokv = $root.mokv = (() => {
              */
             MembersResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27222,7 +27221,7 @@ export const mokv = $root.mokv = (() => {
              */
             PoolMember.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27408,7 +27407,7 @@ export const mokv = $root.mokv = (() => {
              */
             RttRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27533,7 +27532,7 @@ export const mokv = $root.mokv = (() => {
              */
             RttResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27643,7 +27642,7 @@ export const mokv = $root.mokv = (() => {
              */
             EventsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27792,7 +27791,7 @@ export const mokv = $root.mokv = (() => {
              */
             PoolEvent.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -27936,7 +27935,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28059,7 +28058,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28190,7 +28189,7 @@ export const mokv = $root.mokv = (() => {
              */
             JoinResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28324,7 +28323,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForceLeaveRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28440,7 +28439,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForceLeaveResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28544,7 +28543,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeaveRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28648,7 +28647,7 @@ export const mokv = $root.mokv = (() => {
              */
             LeaveResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28770,7 +28769,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeysRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -28896,7 +28895,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeysResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29055,7 +29054,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeyAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29210,7 +29209,7 @@ export const mokv = $root.mokv = (() => {
              */
             SendEventRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29326,7 +29325,7 @@ export const mokv = $root.mokv = (() => {
              */
             SendEventResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29448,7 +29447,7 @@ export const mokv = $root.mokv = (() => {
              */
             QueryRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29591,7 +29590,7 @@ export const mokv = $root.mokv = (() => {
              */
             QueryAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29776,7 +29775,7 @@ export const mokv = $root.mokv = (() => {
              */
             Invitation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -29950,7 +29949,7 @@ export const mokv = $root.mokv = (() => {
              */
             CreateInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30132,7 +30131,7 @@ export const mokv = $root.mokv = (() => {
              */
             InvitationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30281,7 +30280,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListInvitationsRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30395,7 +30394,7 @@ export const mokv = $root.mokv = (() => {
              */
             ListInvitationsResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30517,7 +30516,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30690,7 +30689,7 @@ export const mokv = $root.mokv = (() => {
              */
             RedeemInvitationRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -30919,7 +30918,7 @@ export const mokv = $root.mokv = (() => {
              */
             RedeemInvitationResponse.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31163,7 +31162,7 @@ export const mokv = $root.mokv = (() => {
              */
             InvitationToken.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31343,7 +31342,7 @@ export const mokv = $root.mokv = (() => {
              */
             Round.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31677,7 +31676,7 @@ export const mokv = $root.mokv = (() => {
              */
             Command.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -31934,7 +31933,7 @@ export const mokv = $root.mokv = (() => {
              */
             StateLimits.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32083,7 +32082,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoreCeiling.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32241,7 +32240,7 @@ export const mokv = $root.mokv = (() => {
              */
             RequestKey.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32428,7 +32427,7 @@ export const mokv = $root.mokv = (() => {
              */
             WriteCondition.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32661,7 +32660,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -32858,7 +32857,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33016,7 +33015,7 @@ export const mokv = $root.mokv = (() => {
              */
             DeleteRangeCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33165,7 +33164,7 @@ export const mokv = $root.mokv = (() => {
              */
             TouchCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33317,7 +33316,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33540,7 +33539,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnCompare.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33769,7 +33768,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnOperation.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -33951,7 +33950,7 @@ export const mokv = $root.mokv = (() => {
              */
             TxnRange.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34109,7 +34108,7 @@ export const mokv = $root.mokv = (() => {
              */
             GrantLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34246,7 +34245,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeepLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34365,7 +34364,7 @@ export const mokv = $root.mokv = (() => {
              */
             RevokeLeaseCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34484,7 +34483,7 @@ export const mokv = $root.mokv = (() => {
              */
             ExpireCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34642,7 +34641,7 @@ export const mokv = $root.mokv = (() => {
              */
             StageRestoreCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -34857,7 +34856,7 @@ export const mokv = $root.mokv = (() => {
              */
             StagedKey.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35045,7 +35044,7 @@ export const mokv = $root.mokv = (() => {
              */
             StagedLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35245,7 +35244,7 @@ export const mokv = $root.mokv = (() => {
              */
             FinishRestoreCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35442,7 +35441,7 @@ export const mokv = $root.mokv = (() => {
              */
             SetSubjectCommand.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -35762,7 +35761,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotRecord.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36012,7 +36011,7 @@ export const mokv = $root.mokv = (() => {
              */
             Kept.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36173,7 +36172,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeptRule.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36406,7 +36405,7 @@ export const mokv = $root.mokv = (() => {
              */
             KeptVersion.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -36802,7 +36801,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotHeader.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37095,7 +37094,7 @@ export const mokv = $root.mokv = (() => {
              */
             ClockEpoch.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37268,7 +37267,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37439,7 +37438,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotClient.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37606,7 +37605,7 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotRequest.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -37910,7 +37909,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedOutcome.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38140,7 +38139,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedLease.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38319,7 +38318,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedItem.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38484,7 +38483,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedTxn.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38644,7 +38643,7 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedResult.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -38803,7 +38802,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredSubjects.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -39031,7 +39030,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredTrust.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -39243,7 +39242,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Rotation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39407,7 +39406,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Revocation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39607,7 +39606,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Invitation.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -39838,7 +39837,7 @@ export const mokv = $root.mokv = (() => {
              */
             StoredSubject.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40017,7 +40016,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Rule.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40178,7 +40177,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Token.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40348,7 +40347,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Certificate.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -40596,7 +40595,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForwardedCall.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40824,7 +40823,7 @@ export const mokv = $root.mokv = (() => {
              */
             ForwardedAnswer.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -40976,7 +40975,7 @@ export const mokv = $root.mokv = (() => {
                  */
                 Trailer.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41137,7 +41136,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41256,7 +41255,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41476,7 +41475,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServerReflectionRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41634,7 +41633,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ExtensionRequest.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41818,7 +41817,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServerReflectionResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -41968,7 +41967,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 FileDescriptorResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42100,7 +42099,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ExtensionNumberResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42243,7 +42242,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ListServiceResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42365,7 +42364,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ServiceResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42493,7 +42492,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 ErrorResponse.encode = function encode(message, writer, q) {
                     if (!writer)
-                        writer = new MessageWriter();
+                        writer = $Writer.create();
                     if (q === undefined)
                         q = 0;
                     if (q > $util.recursionLimit)
@@ -42636,7 +42635,7 @@ export const google = $root.google = (() => {
              */
             Empty.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -42758,7 +42757,7 @@ export const google = $root.google = (() => {
              */
             Any.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -42914,7 +42913,7 @@ export const google = $root.google = (() => {
              */
             Status.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)
@@ -43067,7 +43066,7 @@ export const google = $root.google = (() => {
              */
             ErrorInfo.encode = function encode(message, writer, q) {
                 if (!writer)
-                    writer = new MessageWriter();
+                    writer = $Writer.create();
                 if (q === undefined)
                     q = 0;
                 if (q > $util.recursionLimit)

@@ -132,7 +132,7 @@ export class ResponseEncoder {
     header: pb.IResponseHeader,
   ): Promise<MessageParts> {
     const operations = succeeded ? request.success : request.failure;
-    const parts: MessageParts = [pb.TxnResponse.encode({ header, succeeded }).finish()];
+    const parts = [pb.TxnResponse.encode({ header, succeeded }).finish()];
     for (const [at, result] of results.entries()) {
       const operation = operations?.[at];
       if (

@@ -55,7 +55,7 @@ export function admitOperations(operations: readonly mokv.v1.IOperation[], pacer
 /** Estimates the size of plain gets and sets, the common case, without encoding them. */
 function requestBytesOf(operation: mokv.v1.IOperation): number {
   const plain = operation.set?.condition ? undefined : (operation.set ?? operation.get);
-  return plain ? itemBytesOf(plain) : mokv.v1.Operation.encode(operation).measure();
+  return plain ? itemBytesOf(plain) : mokv.v1.Operation.encode(operation).len;
 }
 
 /** @throws OUTCOME_UNKNOWN if the transaction was applied but its response is too large to send. */

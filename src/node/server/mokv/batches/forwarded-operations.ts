@@ -181,7 +181,7 @@ class ForwardingExecutor implements Executor {
 function takeOneRequest(operations: readonly Operation[]): Operation[] {
   let bytes = 0;
   return operations.filter((operation, index) => {
-    bytes += mokv.v1.Operation.encode(operation).measure();
+    bytes += mokv.v1.Operation.encode(operation).len;
     return index === 0 || bytes <= limits.requestBytesMax;
   });
 }
