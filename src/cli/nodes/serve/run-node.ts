@@ -13,7 +13,6 @@ import {
   type NodeLogger,
 } from '../../../node/observability/logger.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
-import { makeGlobalsPlain } from '../../../node/runtime/plain-globals.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
@@ -154,6 +153,15 @@ async function runUntilStopped(
     ending.abort();
     await systemd?.close();
   }
+}
+
+/**
+ * Replaces the getters behind the globals that every call uses with plain values, which V8 compiles to constants.
+ * Embedded nodes don't call this, because it affects the whole process.
+ */
+function makeGlobalsPlain(): void {
+  for (const name of ['Buffer', 'performance', 'process'] as const)
+    Object.defineProperty(globalThis, name, { value: globalThis[name], writable: true });
 }
 
 function logCreatedFiles(log: Logger, paths: readonly string[]): void {
