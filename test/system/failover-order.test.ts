@@ -1,0 +1,44 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../src/client/connect.ts';
+import { until } from '../support/poll.ts';
+import { startThreeNodes } from '../support/processes/node-clusters.ts';
+
+it('keeps the operations on a key in order when the leader is killed', async () => {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-order-'));
+  const nodes = await startThreeNodes(home);
+  onTestFinished(async () => {
+    await Promise.all(nodes.map((node) => node.end('SIGKILL')));
+    await rm(home, { recursive: true });
+  });
+  await using client = await connect(nodes.map(({ endpoint }) => endpoint).join(), {
+    ca: join(home, '.mokv/ca.pem'),
+    cert: join(home, '.mokv/root-client.pem'),
+    key: join(home, '.mokv/root-client-key.pem'),
+    timeoutMs: 30_000,
+  });
+  const values = Array.from({ length: 200 }, (_, index) => `${index}`);
+  const batched = client.batch(
+    values.flatMap((value) => [
+      { type: 'set', key: 'batched', value },
+      { type: 'get', key: 'batched' },
+    ]),
+  );
+  const pipelined = Promise.all(
+    values.map((value) => Promise.all([client.set('pipelined', value), client.get('pipelined')])),
+  );
+  const partway = await until('the batch to start', () => client.get('batched'));
+  await nodes[0].end('SIGKILL');
+  expect(Number(partway.value)).toBeLessThan(199);
+
+  expect((await pipelined).map(([, item]) => `${item.value}`)).toEqual(values);
+  const results = await batched;
+  for (const [index, value] of values.entries()) {
+    const [write, read] = results.slice(2 * index);
+    expect(write.error).toBeUndefined();
+    expect([value, 'UNAVAILABLE']).toContain(read.error?.code ?? `${read.value}`);
+  }
+  expect(await client.get('batched')).toMatchObject({ value: Buffer.from('199'), version: 200 });
+});
