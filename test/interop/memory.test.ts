@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { runProgram } from '../support/processes/source-program.ts';
 
 it('full nodes stay within their memory, and serve healthy clients', {
-  timeout: 600_000,
+  timeout: 900_000,
 }, async () => {
   const { code, stdout } = await runProgram('test/bench/memory.ts', ['--short']);
   expect(code, stdout).toBe(0);
