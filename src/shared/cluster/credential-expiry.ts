@@ -1,16 +1,10 @@
 import { expiresSoon, type Validity } from '../net/certificate-validity.ts';
 
-const dayMs = 86_400_000;
-
 const limits = {
   /** How long an expired credential is still reported. */
-  recentMs: 7 * dayMs,
+  recentMs: 7 * 86_400_000,
   /** A credential that was issued for at most this long is meant to expire, so it never raises an alert. */
-  shortLivedMs: 7 * dayMs,
-  /** The default certificate lifetime in the releases that recorded no issue time. */
-  undatedDefaultMs: 365 * dayMs,
-  /** The most time between issuing a user's first certificate and creating the user, including clock skew. */
-  creationMs: 5 * 60_000,
+  shortLivedMs: 7 * 86_400_000,
 } as const;
 
 type Message<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null };
@@ -57,15 +51,9 @@ export function findDueCredentials(
   return due.sort((a, b) => a.expiryMs - b.expiryMs);
 }
 
-/**
- * An undated certificate counts as short-lived unless its expiry fits a long lifetime: the default, or a whole number of
- * days from the creation of its user.
- */
-export function isShortLived({ validFromMs, expiryMs, isUndated }: UserCredential): boolean {
-  const lifetimeMs = expiryMs - validFromMs;
-  if (lifetimeMs <= limits.shortLivedMs) return true;
-  if (!isUndated || lifetimeMs >= limits.undatedDefaultMs) return false;
-  return Math.abs(lifetimeMs - Math.round(lifetimeMs / dayMs) * dayMs) > limits.creationMs;
+/** False for an undated certificate that may be long-lived, because an expiry without an alert can lock a user out. */
+export function isShortLived({ validFromMs, expiryMs }: Validity): boolean {
+  return expiryMs - validFromMs <= limits.shortLivedMs;
 }
 
 /**

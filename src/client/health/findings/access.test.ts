@@ -46,18 +46,13 @@ it.each<[string, mokv.v1.ISubject, string]>([
     '',
   ],
   [
-    'no issue time, issued later with a TTL',
-    { createdMs: at(-30.3), certificates: [{ expiresMs: at(0.5) }] },
+    'no issue time, and a user too new for a long lifetime',
+    { createdMs: at(-5), certificates: [{ expiresMs: at(0.5) }] },
     'notice access-file-expiring',
   ],
   [
-    'no issue time, issued with its user for 90 days',
-    { createdMs: at(-85) + 1500, certificates: [{ expiresMs: at(5) }] },
-    'warning access-file-expiring',
-  ],
-  [
-    'no issue time, possibly issued later for a year',
-    { createdMs: at(-400.3), certificates: [{ expiresMs: at(5) }] },
+    'no issue time, possibly renewed for 90 days',
+    { createdMs: at(-170.3), certificates: [{ expiresMs: at(5) }] },
     'warning access-file-expiring',
   ],
   ['no issue time, of a new user', { createdMs: at(0), certificates: [{ expiresMs: at(1) }] }, ''],

@@ -113,11 +113,13 @@ export function* expiryFindings(
       kind === 'token' ? ['token', 'a token'] : ['access-file', 'an access file'];
     const time = formatTimeLeft(Math.abs(expiryMs - nowMs) || 1);
     const name = note ? `${id} (${quoted(note)})` : id;
+    const when = state === 'expired' ? `expired ${time} ago` : `has ${time} left`;
+    const caveat = due.isUndated && !isShortLived(due) ? '; its issue time was not recorded' : '';
     yield {
       code: `${code}-${state}`,
       severity: isShortLived(due) ? 'notice' : 'warning',
       what: `${noun} for ${user} ${state === 'expired' ? 'has expired' : 'expires soon'}`,
-      evidence: state === 'expired' ? `${name} expired ${time} ago` : `${name} has ${time} left`,
+      evidence: `${name} ${when}${caveat}`,
       fix: replacementFix(due),
     };
   }
