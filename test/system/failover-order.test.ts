@@ -30,15 +30,17 @@ it('keeps the operations on a key in order when the leader is killed', async () 
     values.map((value) => Promise.all([client.set('pipelined', value), client.get('pipelined')])),
   );
   const partway = await until('the batch to start', () => client.get('batched'));
-  await nodes[0].end('SIGKILL');
+  await nodes[0]?.end('SIGKILL');
   expect(Number(partway.value)).toBeLessThan(199);
 
-  expect((await pipelined).map(([, item]) => `${item.value}`)).toEqual(values);
+  expect((await pipelined).map(([, item]) => `${item?.value}`)).toEqual(values);
   const results = await batched;
   for (const [index, value] of values.entries()) {
     const [write, read] = results.slice(2 * index);
-    expect(write.error).toBeUndefined();
-    expect([value, 'UNAVAILABLE']).toContain(read.error?.code ?? `${read.value}`);
+    expect(write?.type).toBe('set');
+    expect(read).toMatchObject(
+      read?.type === 'failure' ? { error: { code: 'UNAVAILABLE' } } : { value: Buffer.from(value) },
+    );
   }
   expect(await client.get('batched')).toMatchObject({ value: Buffer.from('199'), version: 200 });
 });
