@@ -143,6 +143,7 @@ it('responds to every rejected call in a burst, and logs only some', async () =>
 
 it('closes a connection with an unfinished request or a rejected call at its deadline, and no idle one', async () => {
   const status = requestHeaders(1, { ':path': authMethods.status.path });
+  const settingsAck = frame(frameType.settings, flag.ack, 0);
   const inputs = [
     ['idle HTTP/2', 'h2', greeting],
     ['idle HTTP/1.1', 'http/1.1', ''],
@@ -154,10 +155,16 @@ it('closes a connection with an unfinished request or a rejected call at its dea
     ['no body', 'http/1.1', 'POST /v3/auth/status HTTP/1.1\r\nContent-Length: 9\r\n\r\n'],
     ['rejected', 'http/1.1', 'GET /v1/keys/a HTTP/1.1\r\nHost: a\r\n\r\n'],
   ] as const;
+  using cleanup = new DisposableStack();
   const sockets = await Promise.all(
     inputs.map(async ([name, protocol, input]) => {
-      const socket = (await open(protocol)).resume();
-      socket.write(input);
+      const socket = await open(protocol);
+      cleanup.defer(() => socket.destroy());
+      const received: Buffer[] = [];
+      socket.on('data', (chunk: Buffer) => received.push(chunk)).write(input);
+      // An HTTP/2 connection is idle only once the server has read its preface.
+      if (input === greeting)
+        await expect.poll(() => Buffer.concat(received).includes(settingsAck)).toBe(true);
       return { name, socket };
     }),
   );
@@ -167,7 +174,6 @@ it('closes a connection with an unfinished request or a rejected call at its dea
     return sockets.filter(({ socket }) => !socket.closed).map(({ name }) => name);
   };
   await expect.poll(stillOpen).toEqual(['idle HTTP/2', 'idle HTTP/1.1', 'idle after a probe']);
-  for (const { socket } of sockets) socket.destroy();
 });
 
 it('closes a connection that exceeds the work limit', async () => {
