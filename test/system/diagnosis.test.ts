@@ -42,9 +42,11 @@ const unreachable = {
   severity: 'warning',
   canLose: 0,
 };
+/** After five election timeouts, a node reports an unreachable leader, and that finding is listed first. */
+const lateJoinCheck = ['--election-timeout', '10s'];
 const replaying = {
   // n3 receives entries, but its first read barrier cannot reach the leader. To the leader it looks healthy.
-  cause: (cluster: Cluster) => cluster.restart(() => cluster.links[0]?.close()),
+  cause: (cluster: Cluster) => cluster.restart(() => cluster.links[0]?.close(), ...lateJoinCheck),
   code: 'replaying',
   state: 'replaying',
   text: 'n3, a voter, is replaying its log',
@@ -241,7 +243,12 @@ it.for(situations)(
 it('wait --nodes waits for the replay of a node that only the leader can reach', async () => {
   const { run, links, restart, nodes } = await startCluster();
   const { endpoint, target } = links[0] as PortForward;
-  await restart(() => links[0]?.close(), '--advertise-client-addr', '127.0.0.1:9');
+  await restart(
+    () => links[0]?.close(),
+    '--advertise-client-addr',
+    '127.0.0.1:9',
+    ...lateJoinCheck,
+  );
   await expect.poll(async () => (await run('status')).stdout).toContain(replaying.text);
   await expect
     .poll(async () => (await run('doctor')).stdout)

@@ -1,9 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/connect.ts';
-import { until } from '../support/poll.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';
 
 it('keeps the operations on a key in order when the leader is killed', async () => {
@@ -29,11 +28,11 @@ it('keeps the operations on a key in order when the leader is killed', async () 
   const pipelined = Promise.all(
     values.map((value) => Promise.all([client.set('pipelined', value), client.get('pipelined')])),
   );
-  const partway = await until('the batch to start', () => client.get('batched'));
+  const partway = await vi.waitFor(() => client.get('batched'), { timeout: 30_000, interval: 5 });
   await nodes[0]?.end('SIGKILL');
   expect(Number(partway.value)).toBeLessThan(199);
 
-  expect((await pipelined).map(([, item]) => `${item?.value}`)).toEqual(values);
+  expect((await pipelined).map(([, item]) => `${item.value}`)).toEqual(values);
   const results = await batched;
   for (const [index, value] of values.entries()) {
     const [write, read] = results.slice(2 * index);
