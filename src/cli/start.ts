@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { whenAborted } from '../shared/async/abort.ts';
 import { MokvError } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import { splitCommandLine, wantsJson } from './arguments/argv.ts';
@@ -18,9 +19,21 @@ export async function start(): Promise<never> {
   exitOnUncaughtError(context);
   handleOutputErrors(context, interruption);
   const exit = await run(context);
+  // A node or an interrupted command must exit even if nothing reads its output.
+  if (!reloadsOnSighup(context.argv) && !context.signal.aborted) await flushOutput(context, exit);
   // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
   process.exit(exit);
+}
+
+/** Waits for the output that did not fit in a pipe, because `process.exit` would discard it. */
+async function flushOutput({ signal }: CommandContext, exit: number): Promise<void> {
+  const pending = [process.stdout, process.stderr].filter((stream) => stream.writableLength > 0);
+  // A closed pipe must not turn a failure into exit code 0.
+  if (exit !== 0) process.stdout.removeAllListeners('error').on('error', () => undefined);
+  const writes = pending.map((stream) => new Promise((resolve) => stream.write('', resolve)));
+  await Promise.race([Promise.all(writes), whenAborted(signal)]);
+  if (signal.aborted) process.exit(exitCodeOfSignal(signal.reason));
 }
 
 const limits = {

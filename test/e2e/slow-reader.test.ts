@@ -1,0 +1,57 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, constants, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { currentProgram, mokv } from '../support/processes/mokv-process.ts';
+
+const reportWhenBlocked = `data:text/javascript,setInterval(() => {
+  if (process.stdout.writableLength + process.stderr.writableLength > 0) process.send('blocked');
+}, 100).unref()`;
+
+/** Runs a command until it is blocked by a full pipe, or has exited. */
+async function runIntoFullPipe(word: string) {
+  const directory = mkdtempSync(join(tmpdir(), 'mokv-pipe-'));
+  const path = join(directory, 'pipe');
+  execFileSync('mkfifo', [path]);
+  const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const writer = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+  rmSync(directory, { recursive: true });
+  const filledBytes = writeSync(writer, Buffer.alloc(4 * 1024 * 1024));
+  const child = spawn(process.execPath, ['--import', reportWhenBlocked, currentProgram, word], {
+    stdio: ['ignore', writer, writer, 'ipc'],
+    env: {},
+  });
+  closeSync(writer);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const exit = once(child, 'exit').then(([code]) => code);
+  await Promise.race([once(child, 'message'), exit]);
+  return { child, exit, reader, filledBytes };
+}
+
+it.each(['--version', 'nonsense'])('mokv %s waits until its output is written', async (word) => {
+  const { exit, reader, filledBytes } = await runIntoFullPipe(word);
+  const output = await text(new Socket({ fd: reader, writable: false }));
+  const { code, stdout, stderr } = await mokv([word]);
+  expect(output.slice(filledBytes).split('\n')[0]).toBe((stdout + stderr).split('\n')[0]);
+  expect(await exit).toBe(code);
+});
+
+it.each([
+  ['--version', 0],
+  ['nonsense', 2],
+])('mokv %s keeps exit code %i if the reader leaves', async (word, code) => {
+  const { exit, reader } = await runIntoFullPipe(word);
+  closeSync(reader);
+  expect(await exit).toBe(code);
+});
+
+it('does not report success if a signal ends the wait', async () => {
+  const { child, exit, reader } = await runIntoFullPipe('--version');
+  child.kill('SIGTERM');
+  expect(await exit).toBe(143);
+  closeSync(reader);
+});
