@@ -55,7 +55,7 @@ export function lengthDelimitedBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
-/** Sequentially writes fields with one-byte tags. */
+/** Sequentially writes fields. */
 export class FieldWriter {
   #buffer: Buffer;
   #at = 0;
@@ -85,10 +85,10 @@ export class FieldWriter {
 
   /** Writes a varint field, or the tag and length of a length-delimited field. */
   number(tag: number, number: number): void {
-    this.#buffer[this.#at] = tag;
-    this.#at = writeVarint(this.#buffer, this.#at + 1, number);
+    this.#at = writeVarint(this.#buffer, writeVarint(this.#buffer, this.#at, tag), number);
   }
 
+  /** The tag must fit in one byte. */
   byteString(tag: number, bytes: StoredBytes): void {
     this.#at = writeByteString(this.#buffer, this.#at, tag, bytes);
   }

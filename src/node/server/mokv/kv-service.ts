@@ -4,10 +4,11 @@ import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { namedRange, readAccessOf } from '../store/key-access.ts';
 import type { StoreService } from '../store/store-service.ts';
+import { encodeGetResponse } from './get-response.ts';
 import { operationRules, writeRpc } from './key-rpc.ts';
 import { listKeys } from './range-keys.ts';
 import { isPlainRead, toConsistency, toDeleteWrite, toSetWrite, toStoreKey } from './requests.ts';
-import { toDeleteResponse, toGetResponse, toSetResponse } from './responses.ts';
+import { toDeleteResponse, toSetResponse } from './responses.ts';
 
 /** Implements api.KV, the API of mökv (the Go project), with additional message fields. */
 export function kvRpcs(store: StoreService): Rpc[] {
@@ -19,10 +20,12 @@ export function kvRpcs(store: StoreService): Rpc[] {
       onLeader: 'ifNeeded',
       awaitsLog: isPlainRead,
       ...operationRules(({ key }: api.GetRequest) => ({ type: 'get', key: toStoreKey(key) })),
-      handle: (request, call) =>
-        store
-          .get(call, toStoreKey(request.key), toConsistency(request))
-          .then((found) => toGetResponse(request, found, node)),
+      handle: (request, call) => {
+        const key = toStoreKey(request.key);
+        return store
+          .get(call, key, toConsistency(request))
+          .then((found) => encodeGetResponse(key, found, node));
+      },
     }),
     writeRpc(store, kvService.set, toSetWrite, toSetResponse),
     writeRpc(store, kvService.delete, toDeleteWrite, toDeleteResponse),

@@ -174,9 +174,13 @@ export function txnTooLarge(bytes: number, revision: number): MokvError {
   );
 }
 
-/** Clamps the remaining time to 0, because an expired key exists until the leader commits its deletion. */
 function expiryFields(expiresAtMs: number, clock: StoreClock) {
-  return { expiresAtMs, remainingMs: Math.max(expiresAtMs - clock.timeMs, 0) };
+  return { expiresAtMs, remainingMs: remainingMsOf(expiresAtMs, clock) };
+}
+
+/** Clamps the remaining time to 0, because an expired key exists until the leader commits its deletion. */
+export function remainingMsOf(expiresAtMs: number, clock: StoreClock): number {
+  return Math.max(expiresAtMs - clock.timeMs, 0);
 }
 
 /** The fields that api.Item and api.GetResponse have in common. */
