@@ -45,9 +45,11 @@ export class LivenessWriter {
     const process = this.#options.watch.leaderOf();
     if (open === undefined || process === undefined || open.sentTo === process) return;
     open.sentTo = process;
-    open.mayBeThrottled ||=
-      open.value.length === packetBytesMax && process.raft.logCapacity !== 'ample';
-    const command = { type: 'set', key: keyOf(`${unrecordedPrefix}-`), value: open.value } as const;
+    const isLarge = open.value.length === packetBytesMax;
+    open.mayBeThrottled ||= isLarge && process.raft.logCapacity !== 'ample';
+    // Use separate keys, because a small write never overtakes a throttled write to the same key.
+    const key = keyOf(`${unrecordedPrefix}${isLarge ? '=' : '-'}`);
+    const command = { type: 'set', key, value: open.value } as const;
     process.replica.propose(command, (error) => {
       if (this.#open !== open) return;
       if (error !== undefined) {
