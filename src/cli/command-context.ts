@@ -18,6 +18,8 @@ export type OutputStream = Writable & {
   readonly isTTY?: boolean;
   readonly columns?: number;
   readonly rows?: number;
+  /** Aborts when an interrupted command must stop waiting for a slow reader. */
+  readonly abandoned?: AbortSignal;
   /** Prints styled lines whose control characters are already escaped. Set only in an interactive session. */
   readonly show?: ((lines: readonly Line[]) => Promise<void>) | undefined;
 };

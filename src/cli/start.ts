@@ -15,33 +15,44 @@ import { run } from './run.ts';
 /** Runs the command in `process.argv` and exits with its exit code. */
 export async function start(): Promise<never> {
   const interruption = new AbortController();
-  const context = processContext(interruption);
+  const abandoned = abortAfter(interruption.signal, limits.interruptedOutputMs);
+  const context = processContext(interruption, abandoned);
   exitOnUncaughtError(context);
   handleOutputErrors(context, interruption);
   const exit = await run(context);
-  // A node or an interrupted command must exit even if nothing reads its output.
-  if (!reloadsOnSighup(context.argv) && !context.signal.aborted) await flushOutput(context, exit);
+  // A node must exit even if nothing reads its output.
+  if (!reloadsOnSighup(context.argv)) await flushOutput(exit, abandoned);
   // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
   process.exit(exit);
 }
 
 /** Waits for the output that did not fit in a pipe, because `process.exit` would discard it. */
-async function flushOutput({ signal }: CommandContext, exit: number): Promise<void> {
+async function flushOutput(exit: number, abandoned: AbortSignal): Promise<void> {
   const pending = [process.stdout, process.stderr].filter((stream) => stream.writableLength > 0);
   // A closed pipe must not turn a failure into exit code 0.
   if (exit !== 0) process.stdout.removeAllListeners('error').on('error', () => undefined);
   const writes = pending.map((stream) => new Promise((resolve) => stream.write('', resolve)));
-  await Promise.race([Promise.all(writes), whenAborted(signal)]);
-  if (signal.aborted) process.exit(exitCodeOfSignal(signal.reason));
+  await Promise.race([Promise.all(writes), whenAborted(abandoned)]);
+  if (abandoned.aborted && process.stdout.writableLength > 0)
+    process.exit(exitCodeOfSignal(abandoned.reason));
+}
+
+/** Returns a signal that aborts `ms` after `signal`, with the same reason. */
+function abortAfter(signal: AbortSignal, ms: number): AbortSignal {
+  const delayed = new AbortController();
+  signal.addEventListener('abort', () => setTimeout(() => delayed.abort(signal.reason), ms));
+  return delayed.signal;
 }
 
 const limits = {
   /** Ignore a second signal within this window: after a single Ctrl-C, both the terminal and npm send one. */
   duplicateSignalMs: 500,
+  /** How long an interrupted command may wait for its output to be read. */
+  interruptedOutputMs: 1000,
 } as const;
 
-function processContext(interruption: AbortController): CommandContext {
+function processContext(interruption: AbortController, abandoned: AbortSignal): CommandContext {
   const argv = process.argv.slice(2);
   let interruptedAt = Number.POSITIVE_INFINITY;
   const sighup = reloadsOnSighup(argv) ? [] : (['SIGHUP'] as const);
@@ -63,7 +74,7 @@ function processContext(interruption: AbortController): CommandContext {
     get stdin() {
       return process.stdin;
     },
-    stdout: process.stdout,
+    stdout: Object.assign(process.stdout, { abandoned }),
     stderr: process.stderr,
     signal: interruption.signal,
   };
@@ -89,11 +100,12 @@ function handleOutputErrors(context: CommandContext, interruption: AbortControll
  * Handles a closed stdout pipe, as in `mokv list | head`. Most commands exit with 0. `mokv batch` fails instead,
  * because some of its operations may not have run.
  */
-function exitOnClosedPipe({ argv }: CommandContext): void {
+function exitOnClosedPipe({ argv, signal }: CommandContext): void {
   const { name } = splitCommandLine(argv);
   // The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run.
   if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
-  if (name !== 'batch') process.exit(0);
+  // Ctrl-C also terminates the reader, in which case the closed pipe does not mean that it has read enough.
+  if (name !== 'batch') process.exit(signal.aborted ? exitCodeOfSignal(signal.reason) : 0);
   throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, so the batch may be incomplete', {
     hint: 'redirect the results to a file, or suppress them with -q',
   });

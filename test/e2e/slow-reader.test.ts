@@ -6,14 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
+import { snapshotParts } from '../support/cli/snapshot-parts.ts';
 import { currentProgram, mokv } from '../support/processes/mokv-process.ts';
+import { FakeServer, makeIdentities } from '../support/server/fake-server.ts';
 
 const reportWhenBlocked = `data:text/javascript,setInterval(() => {
   if (process.stdout.writableLength + process.stderr.writableLength > 0) process.send('blocked');
 }, 100).unref()`;
 
 /** Runs a command until it is blocked by a full pipe, or has exited. */
-async function runIntoFullPipe(word: string) {
+async function runIntoFullPipe(line: string, env = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'mokv-pipe-'));
   const path = join(directory, 'pipe');
   execFileSync('mkfifo', [path]);
@@ -21,9 +23,10 @@ async function runIntoFullPipe(word: string) {
   const writer = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
   rmSync(directory, { recursive: true });
   const filledBytes = writeSync(writer, Buffer.alloc(4 * 1024 * 1024));
-  const child = spawn(process.execPath, ['--import', reportWhenBlocked, currentProgram, word], {
+  const args = ['--import', reportWhenBlocked, currentProgram, ...line.split(' ')];
+  const child = spawn(process.execPath, args, {
     stdio: ['ignore', writer, writer, 'ipc'],
-    env: {},
+    env,
   });
   closeSync(writer);
   onTestFinished(() => void child.kill('SIGKILL'));
@@ -54,4 +57,26 @@ it('does not report success if a signal ends the wait', async () => {
   child.kill('SIGTERM');
   expect(await exit).toBe(143);
   closeSync(reader);
+});
+
+it.each([
+  ['stays', false],
+  ['leaves', true],
+])('one signal stops a command that is blocked mid-output, if the reader %s', async (_, leaves) => {
+  const home = await makeIdentities();
+  const server = await new FakeServer({ home }).start();
+  onTestFinished(() => {
+    server.stop();
+    rmSync(home, { recursive: true });
+  });
+  server.snapshot = snapshotParts({ key: 'v'.repeat(500_000) });
+  const env = { HOME: home, MOKV_ENDPOINTS: server.endpoint };
+  const { child, exit, reader } = await runIntoFullPipe('snapshot save -', env);
+  child.kill('SIGINT');
+  // The second report was sent after the signal was handled.
+  await once(child, 'message');
+  await once(child, 'message');
+  if (leaves) closeSync(reader);
+  expect(await exit).toBe(130);
+  if (!leaves) closeSync(reader);
 });

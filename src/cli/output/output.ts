@@ -16,7 +16,8 @@ export function write(stream: OutputStream, chunk: string | Uint8Array): Promise
  * the stream to drain, so that a slow reader applies backpressure.
  */
 export async function writeRaw(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
-  if (chunk.length > 0 && !stream.write(chunk)) await once(stream, 'drain');
+  if (chunk.length === 0 || stream.write(chunk)) return;
+  await once(stream, 'drain', { signal: stream.abandoned });
 }
 
 /** Writes lines of untrusted text, escaping control characters. */
