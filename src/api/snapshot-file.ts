@@ -20,6 +20,7 @@ import { StrictReader } from './strict-reader.ts';
 
 /** Magic bytes of the internal snapshots in a data directory, which use a different format from backups. */
 const internalSnapshotMagic = 'MOKVSNAP';
+const gzipMagic = '\x1f\x8b';
 
 const limits = {
   digestBytes: 32,
@@ -191,6 +192,7 @@ export function checkMagic(head: Buffer, name: string): void {
   if (head.subarray(0, magic.length).equals(Buffer.from(magic))) return;
   if (head.subarray(0, internalSnapshotMagic.length).equals(Buffer.from(internalSnapshotMagic)))
     throw internalSnapshotError(name);
+  if (head.toString('latin1', 0, gzipMagic.length) === gzipMagic) throw compressedError(name);
   rejectEtcdDatabase(head, { name, code: 'INVALID_ARGUMENT' });
   throw new MokvError('INVALID_ARGUMENT', `${name} is not a mokv snapshot`, {
     hint: "create a snapshot with 'mokv snapshot save FILE'",
@@ -329,9 +331,15 @@ function internalSnapshotError(path: string): MokvError {
   });
 }
 
+function compressedError(name: string): MokvError {
+  return new MokvError('INVALID_ARGUMENT', `${name} is compressed with gzip`, {
+    hint: "decompress it first, as in 'gunzip -c FILE | mokv snapshot verify -'",
+  });
+}
+
 function corruptFileError(path: string, reason: string, cause?: unknown): MokvError {
   return new MokvError('CORRUPT', `${path} is corrupt: ${reason}`, {
-    hint: 'nothing was restored; use a different backup',
+    hint: 'nothing was changed; the file is truncated or was modified, so use another backup',
     cause,
   });
 }

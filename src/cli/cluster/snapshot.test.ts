@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import {
   type CommandResult,
@@ -105,6 +106,18 @@ it('detects a flipped byte and restores nothing', async () => {
   expect(await mokv(`snapshot verify ${file}`)).toMatchObject({ exit: 2 });
   expect(await mokv(`snapshot verify ${join(dir, 'none')}`)).toMatchObject({ exit: 2 });
   expect(server.calls).not.toContain('restoreSnapshot');
+});
+
+it('explains a truncated or compressed backup on stdin', async () => {
+  const file = join(dir, 'x');
+  await mokv(`snapshot save ${file}`);
+  const bytes = await readFile(file);
+  const truncated = await mokv('snapshot verify -', { stdin: bytes.subarray(0, -10) });
+  expect(truncated.exit).toBe(8);
+  expect(truncated.stderr).toMatch(/^mokv: stdin is corrupt: .*\nhint: .*truncated/);
+  const compressed = await mokv('snapshot verify -', { stdin: gzipSync(bytes) });
+  expect(compressed.exit).toBe(2);
+  expect(compressed.stderr).toMatch(/^mokv: stdin is compressed with gzip\nhint: .*gunzip -c/);
 });
 
 it('restores after confirming the number of keys to replace', async () => {

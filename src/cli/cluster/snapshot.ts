@@ -7,6 +7,7 @@ import {
 } from '../../api/snapshot-file.ts';
 import { encodeOrigin } from '../../api/snapshot-head.ts';
 import { runWithRestarts } from '../../client/run-with-restarts.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
@@ -284,9 +285,13 @@ export function withFile<Result>(
   file: string,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
-  return file === '-'
-    ? withSpooledStdin(context, (head) => checkMagic(head, 'stdin'), use)
-    : use(file);
+  if (file !== '-') return use(file);
+  const readSpooled = (path: string): Promise<Result> =>
+    use(path).catch((error: unknown) => {
+      if (!(error instanceof MokvError && error.message.startsWith(path))) throw error;
+      throw wrapError(error, { message: error.message.replace(path, 'stdin') });
+    });
+  return withSpooledStdin(context, (head) => checkMagic(head, 'stdin'), readSpooled);
 }
 
 export function describeSnapshot({ origin }: SnapshotContents): string {
