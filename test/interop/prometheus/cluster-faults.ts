@@ -111,6 +111,9 @@ export const clusterFaults: readonly Fault[] = [
           await cluster.until('n3', 'mokv_raft_leader_known', 0);
         },
         minutes: 12,
+        // Only write. Simulated minutes pass before the client rediscovers the members, so its reads could still reach
+        // n3 and fail there.
+        load: ({ client }) => client.set('key', 'value'),
         firing: ['MokvNoLeader n3'],
       },
       {
