@@ -56,9 +56,7 @@ type ChoiceOf<One extends Option> = One['flags'] extends `${string}...${string}`
 
 type OmittedValue<One> = One extends AlwaysSet ? never : undefined;
 type AlwaysSet =
-  | { defaultValue: unknown }
-  | { mandatory: true }
-  | { flags: `${string}--no-${string}` };
+  { defaultValue: unknown } | { mandatory: true } | { flags: `${string}--no-${string}` };
 
 type UnparsedValue<Usage> = Usage extends `${string}...${string}`
   ? string[]

@@ -155,12 +155,7 @@ export interface ReadIndexResponse extends Response {
 }
 
 export type RaftRequest =
-  | AppendEntries
-  | RequestVote
-  | PreVote
-  | InstallSnapshot
-  | TimeoutNow
-  | ReadIndex;
+  AppendEntries | RequestVote | PreVote | InstallSnapshot | TimeoutNow | ReadIndex;
 
 export type RaftResponse =
   | AppendEntriesResponse

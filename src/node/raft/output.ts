@@ -128,10 +128,7 @@ const limits = {
 
 /** A message that may be sent only after the state it reports has been persisted. */
 type DurableMessage =
-  | RequestVote
-  | RequestVoteResponse
-  | AppendEntriesResponse
-  | InstallSnapshotResponse;
+  RequestVote | RequestVoteResponse | AppendEntriesResponse | InstallSnapshotResponse;
 
 /**
  * Holds back votes and acknowledgments of entries or snapshots until the state they assert is durable (invariant I8 in

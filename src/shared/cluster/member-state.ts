@@ -5,13 +5,7 @@ export const contactMsMax = 2000;
 
 /** Why a node is not ready. The names are part of the API (StatusResponse.not_ready_reason). */
 export type NotReadyReason =
-  | 'stopping'
-  | 'diverged'
-  | 'loading-snapshot'
-  | 'no-leader'
-  | 'replaying'
-  | 'behind'
-  | 'drained';
+  'stopping' | 'diverged' | 'loading-snapshot' | 'no-leader' | 'replaying' | 'behind' | 'drained';
 
 /** How much a voter contributes to the quorum. Each level implies the lower ones. */
 const levels = { absent: 0, inContact: 1, voting: 2, healthy: 3 } as const;

@@ -2,15 +2,7 @@ import type { DashboardState, ListView } from '../state/state.ts';
 import { type Area, computeBands, detailArea, split } from './layout.ts';
 
 type PaneKind =
-  | ListView
-  | 'load'
-  | 'loadStrip'
-  | 'preview'
-  | 'log'
-  | 'detail'
-  | 'draft'
-  | 'help'
-  | 'console';
+  ListView | 'load' | 'loadStrip' | 'preview' | 'log' | 'detail' | 'draft' | 'help' | 'console';
 
 interface SizedPane {
   readonly kind: PaneKind;

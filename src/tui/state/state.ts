@@ -109,8 +109,7 @@ interface UiState {
  * states.
  */
 type Position =
-  | { readonly type: 'live' }
-  | { readonly type: 'frozen'; readonly frozenAtMs: number };
+  { readonly type: 'live' } | { readonly type: 'frozen'; readonly frozenAtMs: number };
 
 interface ListState {
   /** The selected row's ID. If it is undefined or no longer in the list, the first row is selected. */

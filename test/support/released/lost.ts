@@ -42,10 +42,7 @@ type LostOfFunction<Given extends unknown[], Result, New, Path extends string, D
 
 type Leaf = string | number | bigint | boolean | null | undefined | Uint8Array | AbortSignal;
 type Holder<Item> =
-  | readonly Item[]
-  | Promise<Item>
-  | AsyncIterable<Item>
-  | ReadonlyMap<unknown, Item>;
+  readonly Item[] | Promise<Item> | AsyncIterable<Item> | ReadonlyMap<unknown, Item>;
 type Unless<From, To, Path> = [From] extends [To] ? never : Path;
 type ItemOf<Type> = Type extends Holder<infer Item> ? Item : never;
 type KeysOf<Type> = Type extends object ? keyof Type : never;

@@ -4,14 +4,7 @@
  * nil wherever Go does.
  */
 export type MemberlistMessage =
-  | Ping
-  | IndirectPing
-  | AckResp
-  | NackResp
-  | Suspect
-  | Dead
-  | Alive
-  | User;
+  Ping | IndirectPing | AckResp | NackResp | Suspect | Dead | Alive | User;
 
 /** An IP address in its raw form, 4 or 16 bytes, exactly as the node itself announced it. */
 export interface Endpoint {

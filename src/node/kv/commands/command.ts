@@ -102,10 +102,7 @@ type Change<Value> =
  * is missing or has an empty value).
  */
 export type Write<Value = Uint8Array> =
-  | SetWrite<Value>
-  | DeleteWrite
-  | DeleteRangeWrite
-  | TouchWrite;
+  SetWrite<Value> | DeleteWrite | DeleteRangeWrite | TouchWrite;
 
 export interface SetWrite<Value = Uint8Array> extends LeaseRef {
   readonly type: 'set';
