@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { whenAborted } from '../shared/async/abort.ts';
+import { race } from '../shared/async/abort.ts';
 import { MokvError } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import { splitCommandLine, wantsJson } from './arguments/argv.ts';
@@ -33,7 +33,7 @@ async function flushOutput(exit: number, abandoned: AbortSignal): Promise<void> 
   // A closed pipe must not turn a failure into exit code 0.
   if (exit !== 0) process.stdout.removeAllListeners('error').on('error', () => undefined);
   const writes = pending.map((stream) => new Promise((resolve) => stream.write('', resolve)));
-  await Promise.race([Promise.all(writes), whenAborted(abandoned)]);
+  await race(Promise.all(writes), abandoned);
   if (abandoned.aborted && process.stdout.writableLength > 0)
     process.exit(exitCodeOfSignal(abandoned.reason));
 }
@@ -41,7 +41,7 @@ async function flushOutput(exit: number, abandoned: AbortSignal): Promise<void> 
 /** Returns a signal that aborts `ms` after `signal`, with the same reason. */
 function abortAfter(signal: AbortSignal, ms: number): AbortSignal {
   const delayed = new AbortController();
-  signal.addEventListener('abort', () => setTimeout(() => delayed.abort(signal.reason), ms));
+  void race(signal).then(() => setTimeout(() => delayed.abort(signal.reason), ms));
   return delayed.signal;
 }
 

@@ -1,7 +1,7 @@
-import { addAbortListener } from 'node:events';
 import chalk from 'chalk';
 import { render, useApp, useStdout } from 'ink';
 import { type ReactNode, useEffect, useLayoutEffect, useMemo, useSyncExternalStore } from 'react';
+import { onAbort } from '../shared/async/abort.ts';
 import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
 import { keyActions } from './input/key-actions.ts';
@@ -40,7 +40,7 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
     // Ink would otherwise disable interactive mode when the CI environment variable is set.
     interactive: true,
   });
-  using _ = addAbortListener(signal, () => screen.unmount());
+  using _ = onAbort(signal, () => screen.unmount());
   try {
     await screen.waitUntilExit();
   } finally {

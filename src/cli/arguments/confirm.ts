@@ -3,6 +3,7 @@ import {
   type AddressOptions,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
+import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
@@ -60,13 +61,12 @@ async function ask(context: CommandContext, prompt: string): Promise<string> {
   const { stdin, stderr, signal } = context;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {
-    const answer = await new Promise<string>((resolve, reject) => {
-      const onAbort = (): void => reject(new MokvError('CANCELLED', 'interrupted'));
-      if (signal.aborted) onAbort();
-      signal.addEventListener('abort', onAbort, { once: true });
+    const answered = new Promise<string>((resolve) => {
       lines.once('close', () => resolve(''));
       lines.question(prompt, resolve);
     });
+    const answer = await race(signal, answered);
+    if (answer === undefined) throw new MokvError('CANCELLED', 'interrupted');
     return answer.trim();
   } finally {
     lines.close();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
+import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
 import {
@@ -152,13 +153,8 @@ async function* streamChunks(
   stream: Readable,
   signal: AbortSignal,
 ): AsyncGenerator<string | Uint8Array, void, void> {
-  const stop = (): unknown => stream.destroy(new MokvError('CANCELLED', 'interrupted'));
-  signal.addEventListener('abort', stop, { once: true });
-  try {
-    yield* stream;
-  } finally {
-    signal.removeEventListener('abort', stop);
-  }
+  using _ = onAbort(signal, () => stream.destroy(new MokvError('CANCELLED', 'interrupted')));
+  yield* stream;
 }
 
 function stdinOf({ stdin }: InputContext, file: string | undefined): Readable {

@@ -11,6 +11,7 @@ import { errorFromStatus } from '../../api/status.ts';
 import { readSecurity, type TlsSecurity, tlsOptions } from '../../client/connection/credentials.ts';
 import type { ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import '../../grpc-js/index.ts';
+import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { orFailure, unreachableCodes, wrapError } from '../errors.ts';
@@ -33,11 +34,14 @@ export class GrpcJsDriver implements Driver, Disposable {
   readonly #client: Client;
   readonly #limit: CallLimit;
   readonly #inFlight = new Set<ClientUnaryCall>();
+  readonly #interruption: Disposable;
 
   private constructor(client: Client, limit: CallLimit) {
     this.#client = client;
     this.#limit = limit;
-    limit.signal.addEventListener('abort', this.#cancelAll);
+    this.#interruption = onAbort(limit.signal, () => {
+      for (const call of this.#inFlight) call.cancel();
+    });
   }
 
   /** Reads `key` once, so that connecting is not measured and a failure to connect is reported with its cause. */
@@ -78,13 +82,9 @@ export class GrpcJsDriver implements Driver, Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#limit.signal.removeEventListener('abort', this.#cancelAll);
+    this.#interruption[Symbol.dispose]();
     this.#client.close();
   }
-
-  readonly #cancelAll = (): void => {
-    for (const call of this.#inFlight) call.cancel();
-  };
 
   #call<Request>(
     { path, requestSerialize, responseDeserialize }: Method<Request, unknown, never, unknown>,

@@ -3,6 +3,7 @@ import { EtcdBackup, emptyBackup } from '../../client/etcd/etcd-backup.ts';
 import type { EtcdAccess } from '../../client/etcd/etcd-client.ts';
 import { EtcdReader } from '../../client/etcd/etcd-reader.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -171,9 +172,9 @@ async function restore(
       throw error;
     }
   }
-  const signal = AbortSignal.any([run.signal, failed.signal]);
+  using either = new LinkedAbortController(run.signal, failed.signal);
   try {
-    return await cluster.restoreSnapshot({ read }, { ...call, signal, dryRun });
+    return await cluster.restoreSnapshot({ read }, { ...call, signal: either.signal, dryRun });
   } catch (error) {
     throw failed.signal.reason ?? error;
   }

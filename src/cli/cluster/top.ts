@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { unreachableHint } from '../../client/connection/connection-failure.ts';
 import { devSource, resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { plain } from '../../terminal/styled-text.ts';
@@ -89,8 +90,8 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
   if (mode === 'screen') await import('../../tui/run-screen.tsx');
   const store = await createStore(run, mode);
   await withMonitoringClient(run, async (client) => {
-    const shutdown = new AbortController();
-    const signal = AbortSignal.any([run.signal, shutdown.signal]);
+    using shutdown = new LinkedAbortController(run.signal);
+    const { signal } = shutdown;
     const source = new LiveSource({
       client,
       store,
@@ -99,7 +100,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
     const polling = source.run(signal);
     const showing = show(run, mode, { store, source, signal });
     try {
-      await Promise.race([polling, showing]);
+      await race(polling, showing);
     } finally {
       shutdown.abort();
       // Wait for the dashboard to close, since an editor that it launched may still be using the terminal.

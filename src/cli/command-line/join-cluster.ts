@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import {
@@ -89,7 +90,8 @@ async function discoverMembers(run: Run): Promise<readonly HostPort[]> {
 
 /** Connects to any of the members. Reports the first failure immediately, then retries until the timeout. */
 async function reachSeed(run: Run, members: readonly HostPort[], limitMs: number): Promise<Seed> {
-  const deadline = AbortSignal.any([run.signal, AbortSignal.timeout(limitMs)]);
+  using either = new LinkedAbortController(run.signal, AbortSignal.timeout(limitMs));
+  const deadline = either.signal;
   const addresses = members.map(formatHostPort).join(', ');
   let reason: string | undefined;
   while (!deadline.aborted) {

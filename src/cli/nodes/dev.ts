@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { writeNewFile } from '../../pki/private-file.ts';
-import { whenAborted } from '../../shared/async/abort.ts';
+import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
@@ -232,7 +232,7 @@ async function monitorNodes(
   const allExited = Promise.all(reports).then(() => {
     if (!signal.aborted) throw new MokvError('UNAVAILABLE', 'all nodes have exited');
   });
-  await Promise.race([whenAborted(signal), allExited]);
+  await race(signal, allExited);
 }
 
 function programOf({ environment }: CommandContext): string {

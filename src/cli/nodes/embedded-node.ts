@@ -1,4 +1,4 @@
-import { addAbortListener } from 'node:events';
+import { LinkedAbortController, onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
@@ -22,7 +22,7 @@ export async function runEmbeddedNode(
   foreground: Foreground,
 ): Promise<void> {
   const child = new ChildNode({ flags });
-  addAbortListener(run.signal, () => void child.stop());
+  using _ = onAbort(run.signal, () => void child.stop());
   const [result] = await Promise.allSettled([runForeground(run, child, foreground)]);
   const { isClean, description, reason } = await withStatusLine(run, 'stopping the node', () =>
     child.stop(),
@@ -42,12 +42,12 @@ async function runForeground(
   if (node === undefined) return 0;
   const exited = new AbortController();
   void child.exited.then(() => exited.abort('SIGTERM'));
-  const signal = AbortSignal.any([run.signal, exited.signal]);
+  using either = new LinkedAbortController(run.signal, exited.signal);
   const environment = environmentFor(run.environment, {
     endpoints: formatHostPort(node.address),
     insecure: node.isInsecure,
   });
-  const exit = await foreground({ ...run, environment, signal }, node, child);
+  const exit = await foreground({ ...run, environment, signal: either.signal }, node, child);
   if (exited.signal.aborted && !run.signal.aborted && (await child.exited).isClean)
     await printNote(run, `${node.name} has stopped`, `see the log at ${node.logFile}`);
   return exit;

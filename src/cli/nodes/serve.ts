@@ -1,4 +1,5 @@
 import { reloadNode } from '../../node/start/reload-node.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { flag } from '../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
@@ -60,9 +61,9 @@ async function serve(run: LocalRun<typeof serveFlags>): Promise<void> {
     return top ? serveWithDashboard(run, flags, invitation) : serveWithRepl(run, flags, invitation);
   }
   if (attached === undefined) return serveUntilStopped(run, flags, invitation);
-  const signal = AbortSignal.any([run.signal, stopRequested()]);
+  using stop = new LinkedAbortController(run.signal, stopRequested());
   try {
-    await serveUntilStopped({ ...run, signal }, flags);
+    await serveUntilStopped({ ...run, signal: stop.signal }, flags);
   } catch (error) {
     if (!(error instanceof ReportedExit)) await reportFailure(error);
     throw error;

@@ -1,4 +1,4 @@
-import { addAbortListener } from 'node:events';
+import { onAbort } from '../../shared/async/abort.ts';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
 import { markEnvironment, ProcessTree } from '../../shared/processes/process-tree.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
@@ -122,8 +122,8 @@ export class Program {
         ),
     });
     // Close the pipes, since a daemon that detached from the program may be holding them open.
-    this.#child.process.stdout?.destroy();
-    this.#child.process.stderr?.destroy();
+    this.#child.process.stdout?.unpipe().destroy();
+    this.#child.process.stderr?.unpipe().destroy();
   }
 
   async #supervise(guarded: Disposable): Promise<number> {
@@ -131,10 +131,10 @@ export class Program {
     const { interruption, end } = this.#options;
     using _interruption =
       interruption &&
-      addAbortListener(interruption, () => {
+      onAbort(interruption, () => {
         this.#forwarded = this.#forward(signalOf(interruption));
       });
-    using _end = end && addAbortListener(end, () => void this.stop());
+    using _end = onAbort(end, () => void this.stop());
     const code = await this.#child.exitCode;
     if (interruption) await this.#noteCtrlC();
     const wasKilled = this.#child.process.signalCode !== null;

@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { addAbortListener, once } from 'node:events';
+import { once } from 'node:events';
 import { existsSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { isatty } from 'node:tty';
+import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -33,7 +34,7 @@ export interface Child {
  */
 export async function runChild(options: ChildOptions, interruption: AbortSignal): Promise<number> {
   const child = startChild(options);
-  using _ = addAbortListener(interruption, () => {
+  using _ = onAbort(interruption, () => {
     const signal = signalOf(interruption);
     // Don't forward Ctrl-C on a terminal, which has already sent it to the child.
     if (signal !== 'SIGINT' || !isatty(0)) child.process.kill(signal);

@@ -33,11 +33,20 @@ export class ShellOutput {
 
   /** Whether the REPL's stdout is no longer writable. */
   get isClosed(): boolean {
-    return this.#screen.failure !== undefined;
+    return this.#screen.failed.aborted;
   }
 
-  forCommand(signal: AbortSignal, isRaw: boolean) {
-    return ((this.#pipe ?? this.#file)?.output ?? this.#screen).forCommand(signal, isRaw);
+  /** Aborts when a write to the current destination fails. */
+  get failed(): AbortSignal {
+    return this.#current.failed;
+  }
+
+  forCommand(isRaw: boolean): Streams {
+    return this.#current.forCommand(isRaw);
+  }
+
+  get #current(): SeparatedOutput {
+    return (this.#pipe ?? this.#file)?.output ?? this.#screen;
   }
 
   /** Prints a newline if the last value on the screen did not end with one. */
@@ -74,9 +83,9 @@ export class ShellOutput {
   /** If a write to the output file failed, closes the file and throws the error. */
   dropFailedFile(): void {
     const file = this.#file;
-    if (file?.output.failure === undefined) return;
+    if (!file?.output.failed.aborted) return;
     this.closeFile();
-    throw toFileError(file.output.failure, 'write', file.path);
+    throw toFileError(file.output.failed.reason, 'write', file.path);
   }
 }
 
@@ -92,23 +101,19 @@ class SeparatedOutput {
   #unfinished: OutputStream | undefined;
   #isUnfinishedRaw = false;
   readonly #failed = new AbortController();
-  #joined: readonly [given: AbortSignal, joined: AbortSignal] | undefined;
 
   constructor({ stdout, stderr }: Streams) {
     this.#streams = { stdout, stderr };
     this.#isMixed = stdout.isTTY === true || (fileIdOf(stdout) ?? 1) === (fileIdOf(stderr) ?? 2);
   }
 
-  /** The error that made stdout unwritable, if any. */
-  get failure(): unknown {
-    return this.#failed.signal.reason;
+  /** Aborts with the error that made stdout unwritable. */
+  get failed(): AbortSignal {
+    return this.#failed.signal;
   }
 
-  /** Returns the streams for one command, and a signal that also aborts if a write to stdout fails. */
-  forCommand(
-    signal: AbortSignal,
-    isRaw: boolean,
-  ): Pick<CommandContext, 'stdout' | 'stderr' | 'signal'> {
+  /** Returns the streams for one command. */
+  forCommand(isRaw: boolean): Streams {
     const { stdout, stderr } = this.#streams;
     const data: OutputStream = streamLike(stdout, async (chunk) => {
       if (this.#unfinished !== data && !this.#isUnfinishedRaw) await this.endLine();
@@ -120,17 +125,11 @@ class SeparatedOutput {
       if (this.#isMixed) await this.endLine();
       await writeRaw(stderr, chunk);
     });
-    // Cache the combined abort signal. All commands in a script share one parent signal, which would otherwise
-    // accumulate a derived signal per command.
-    if (this.#joined?.[0] !== signal) {
-      this.#joined = [signal, AbortSignal.any([signal, this.#failed.signal])];
-    }
     return {
       stdout: Object.assign(data, { show: this.#onNewLine(stdout) }),
       stderr: Object.assign(messages, {
         show: this.#isMixed ? this.#onNewLine(stderr) : stderr.show,
       }),
-      signal: this.#joined[1],
     };
   }
 

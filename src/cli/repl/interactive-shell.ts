@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
+import { LinkedAbortController, onAbort } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
 import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
@@ -49,7 +50,7 @@ export class InteractiveShell {
   /** The lines entered so far of a multiline command with an unterminated quote. */
   #unfinished = '';
   /** Cancels the running commands. Undefined when idle. */
-  #running: AbortController | undefined;
+  #running: LinkedAbortController | undefined;
   /** The stdin of the command that is waiting for input. */
   #waitingInput: PromptedInput | undefined;
   #promptedAt = 0;
@@ -76,14 +77,12 @@ export class InteractiveShell {
   /** Resolves when the user exits or the signal is aborted. */
   async run(): Promise<void> {
     const { output, history, signal } = this.#options;
-    const leave = (): void => this.#exit();
-    signal.addEventListener('abort', leave, { once: true });
+    using _ = onAbort(signal, () => this.#exit());
     this.#editor.history = history.entries;
     await within(limits.firstResponseMs, this.#monitor.refresh());
     output.write(bracketedPaste.on);
     this.#prompt();
     await this.#exited.promise;
-    signal.removeEventListener('abort', leave);
     this.#monitor.close();
     this.#editor.close();
     this.#input.stopReading();
@@ -182,9 +181,9 @@ export class InteractiveShell {
     await history.add(text).catch(report);
     this.#editor.history = history.entries;
     if (text.trim() === '') return;
-    const running = new AbortController();
+    using running = new LinkedAbortController(signal);
     this.#running = running;
-    await runInteractiveLine(session, text, AbortSignal.any([running.signal, signal]));
+    await runInteractiveLine(session, text, running.signal);
     this.#running = undefined;
     this.#waitingInput = undefined;
     screen.ensureNewLine();

@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
 import { Launcher } from '../programs/launcher.ts';
@@ -18,15 +19,15 @@ export interface Pipe {
 type Feed = (pipe: Pipe) => Promise<number>;
 
 /** Runs a /bin/sh command attached to the terminal. The caller must release the terminal first. */
-export function pipeAtTerminal(
+export async function pipeAtTerminal(
   context: CommandContext,
   script: string,
   feed: Feed,
 ): Promise<number> {
-  const stop = new AbortController();
-  const signal = AbortSignal.any([context.signal, stop.signal]);
+  using stop = new LinkedAbortController(context.signal);
+  const { signal } = stop;
   // The trap makes sh wait for a program that survives Ctrl-C, such as less.
-  return withCtrlCIntercepted(
+  return await withCtrlCIntercepted(
     () => runPipe({ ...context, signal }, `trap : INT; ${script}`, feed),
     () => stop.abort('SIGINT'),
   );

@@ -1,3 +1,4 @@
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -71,10 +72,13 @@ async function runNative(session: Session, words: readonly string[]): Promise<nu
   if (isChange) session.rejectIfReadOnly(name);
   if (await session.transactions.handle(context, words)) return 0;
   // Cancel a read when the pipe's consumer (such as head) exits early. Writes run to completion.
-  const signal =
-    session.output.pipe && !isChange
-      ? AbortSignal.any([context.signal, session.output.pipe.ended])
-      : context.signal;
+  const readerExited = isChange ? undefined : session.output.pipe?.ended;
+  using interruption = new LinkedAbortController(
+    context.signal,
+    session.output.failed,
+    readerExited,
+  );
+  const { signal } = interruption;
   const exit = await runNamed(session, entry?.name ?? name, { ...context, signal, argv: words });
   // `exists` reports its result only as an exit code, which the REPL does not show, so print yes or no.
   const answer = name === 'exists' && context.stdout.isTTY ? existsAnswers[exit] : undefined;

@@ -4,6 +4,7 @@ import {
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -119,7 +120,8 @@ class ConsoleShell implements CommandShell {
       return 2;
     }
     await this.#stopConnecting();
-    const signal = AbortSignal.any([terminal.signal, this.#closing.signal]);
+    using either = new LinkedAbortController(terminal.signal, this.#closing.signal);
+    const { signal } = either;
     // Skip a command that was still queued when the user quit, so that it does not open new connections.
     if (signal.aborted) return exitCodeOfSignal('SIGINT');
     const onLine = (one: Line): void => {

@@ -1,5 +1,5 @@
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
-import { whenAborted } from '../../shared/async/abort.ts';
+import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -42,10 +42,9 @@ async function* untilAborted(
   chunks: AsyncIterable<string | Uint8Array>,
   signal: AbortSignal,
 ): AsyncGenerator<string | Uint8Array, void, void> {
-  const aborted = whenAborted(signal);
   const source = chunks[Symbol.asyncIterator]();
   for (;;) {
-    const next = await Promise.race([source.next(), aborted]);
+    const next = await race(source.next(), signal);
     if (next === undefined || next.done) return;
     yield next.value;
   }

@@ -172,7 +172,8 @@ export class Session {
       ...(this.output.pipe && {
         stdin: noInput('cannot read stdin in a command whose output is piped'),
       }),
-      ...this.output.forCommand(this.signal, isRaw),
+      ...this.output.forCommand(isRaw),
+      signal: this.signal,
       clients: this.#clients,
     };
   }

@@ -1,3 +1,4 @@
+import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { CallOptions } from '../kv-api.ts';
 
@@ -62,24 +63,12 @@ export function withSharedDeadline<Options extends CallOptions>(options: Options
 }
 
 /** Sleeps for `ms`. Rejects with CANCELLED if `signal` aborts or the client closes first. */
-export function pause(
+export async function pause(
   ms: number,
   signal: AbortSignal | undefined,
   closing: AbortSignal,
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const settle = (): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', settle);
-      closing.removeEventListener('abort', settle);
-      if (signal?.aborted || closing.aborted) {
-        const reason = closing.aborted ? 'the client was closed' : 'interrupted';
-        reject(new MokvError('CANCELLED', reason));
-      } else resolve();
-    };
-    const timer = setTimeout(settle, ms);
-    signal?.addEventListener('abort', settle, { once: true });
-    closing.addEventListener('abort', settle, { once: true });
-    if (signal?.aborted || closing.aborted) settle();
-  });
+  await within(ms, signal, closing);
+  if (closing.aborted) throw new MokvError('CANCELLED', 'the client was closed');
+  if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
 }

@@ -4,6 +4,7 @@ import { clusterHeader } from '../../api/cluster-header.ts';
 import { keysService, type Method } from '../../api/services.ts';
 import { isFromMokvServer } from '../../api/status.ts';
 import { tokenInfoHeader } from '../../api/token-header.ts';
+import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
@@ -117,7 +118,7 @@ export class Connection {
       if (state === 'ready') return;
       if (Date.now() >= giveUpAt) throw this.#timeoutError();
       this.#isMokv = false;
-      const attempt = await within(this.#subchannel.connect(), giveUpAt, call);
+      const attempt = await withinLimits(this.#subchannel.connect(), giveUpAt, call);
       if (attempt === 'abandoned') throw this.#timeoutError();
       if (attempt !== 'failed' || this.#closing.signal.aborted) continue;
       await this.#diagnose();
@@ -297,23 +298,14 @@ function buildTarget(endpoint: HostPort, security: ClientSecurity): CallTarget {
 }
 
 /** Awaits `result`, but resolves with undefined if the deadline passes or the signal aborts first. */
-function within<Result>(
+function withinLimits<Result>(
   result: Promise<Result>,
   endsAt: number,
   { signal, control }: CallLimits,
 ): Promise<Result | 'abandoned' | undefined> {
-  return new Promise((resolve) => {
-    const settle = (value?: Result | 'abandoned'): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', onAbort);
-      resolve(value);
-    };
-    const onAbort = (): void => settle();
-    const timer = setTimeout(onAbort, Math.max(endsAt - Date.now(), 0));
-    signal?.addEventListener('abort', onAbort, { once: true });
-    if (control !== undefined) control.abandon = () => settle('abandoned');
-    void result.then(settle);
-  });
+  const abandoned = Promise.withResolvers<'abandoned'>();
+  if (control !== undefined) control.abandon = () => abandoned.resolve('abandoned');
+  return within(Math.max(endsAt - Date.now(), 0), result, abandoned.promise, signal);
 }
 
 async function sendAll<RequestShape>(

@@ -1,6 +1,7 @@
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
 import { encodeMessageFrame, MessageSplitter } from '../../api/message-frame.ts';
 import type { Method } from '../../api/services.ts';
+import { onAbort } from '../../shared/async/abort.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type AttemptControl, type CallLimits, timerMsMax } from './call-limits.ts';
 import {
@@ -45,7 +46,7 @@ export class OpenCall<RequestShape, Response> {
   readonly #method: ClientCodec<RequestShape, Response>;
   readonly #listener: CallListener<Response>;
   readonly #splitter: MessageSplitter;
-  readonly #signal: AbortSignal | undefined;
+  readonly #interruption: Disposable;
   readonly #control: AttemptControl | undefined;
   readonly #deadlineTimer: NodeJS.Timeout | undefined;
   readonly #progressTimer: ProgressTimer | undefined;
@@ -63,10 +64,9 @@ export class OpenCall<RequestShape, Response> {
     this.#method = method;
     this.#listener = listener;
     this.#splitter = new MessageSplitter((bytes) => this.#deliver(bytes));
-    this.#signal = signal;
     this.#control = control;
     if (control !== undefined) control.abandon = (reason) => this.abandon(reason);
-    signal?.addEventListener('abort', this.#onAbort, { once: true });
+    this.#interruption = onAbort(signal, () => this.cancel());
     const ms = deadline - Date.now();
     if (ms <= timerMsMax) {
       this.#deadlineTimer = setTimeout(() => this.#end(deadlineError()), Math.max(ms, 0));
@@ -161,8 +161,6 @@ export class OpenCall<RequestShape, Response> {
     this.#end(connectionLostError(reason));
   }
 
-  readonly #onAbort = (): void => this.cancel();
-
   #encodeFrame(request: RequestShape): Buffer {
     const frame = encodeMessageFrame(this.#method.requestSerialize(request));
     if (this.#control !== undefined) this.#control.sentBytes += frame.length;
@@ -208,7 +206,7 @@ export class OpenCall<RequestShape, Response> {
     this.#isFinished = true;
     clearTimeout(this.#deadlineTimer);
     this.#progressTimer?.stop();
-    this.#signal?.removeEventListener('abort', this.#onAbort);
+    this.#interruption[Symbol.dispose]();
     // Cancel the stream if it is still open. A call is over once its response is complete, even if the client has more
     // to send.
     if (!this.#stream.closed) this.#stream.close(constants.NGHTTP2_CANCEL);

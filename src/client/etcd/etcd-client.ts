@@ -9,6 +9,7 @@ import {
 import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { type Method, method } from '../../api/services.ts';
 import { errorFromStatus } from '../../api/status.ts';
+import { onAbort } from '../../shared/async/abort.ts';
 import { type ErrorCode, MokvError, messageOf } from '../../shared/errors.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import {
@@ -131,8 +132,7 @@ export class EtcdClient implements Disposable {
     );
     // Ignore the 'error' event that canceling the call emits, which can arrive after the loop below has exited.
     call.on('error', () => undefined);
-    const interrupt = (): void => void call.destroy(this.#failure('CANCELLED', 'interrupted'));
-    signal.addEventListener('abort', interrupt);
+    using _ = onAbort(signal, () => call.destroy(this.#failure('CANCELLED', 'interrupted')));
     const idleMessage = `no response for ${patienceMs / 1000} s`;
     const onIdle = (): void => void call.destroy(this.#failure('DEADLINE_EXCEEDED', idleMessage));
     let idleTimer = this.#startIdleTimer(onIdle);
@@ -146,7 +146,6 @@ export class EtcdClient implements Disposable {
       throw error instanceof MokvError ? error : this.#toMokvError(error as ServiceError);
     } finally {
       clearInterval(idleTimer);
-      signal.removeEventListener('abort', interrupt);
       call.cancel();
     }
   }
@@ -176,21 +175,16 @@ export class EtcdClient implements Disposable {
     const channel = this.#client.getChannel();
     const deadline = Date.now() + Math.min(limits.connectMs, patienceMs);
     // Closing the client changes the channel state, which wakes the loop below.
-    const interrupt = (): void => this.#client.close();
-    signal.addEventListener('abort', interrupt);
-    try {
-      for (;;) {
-        if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-        const state = channel.getConnectivityState(true);
-        if (state === connectivityState.READY) return;
-        if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
-        const timedOut = await new Promise((end) =>
-          channel.watchConnectivityState(state, deadline, end),
-        );
-        if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
-      }
-    } finally {
-      signal.removeEventListener('abort', interrupt);
+    using _ = onAbort(signal, () => this.#client.close());
+    for (;;) {
+      if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+      const state = channel.getConnectivityState(true);
+      if (state === connectivityState.READY) return;
+      if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
+      const timedOut = await new Promise((end) =>
+        channel.watchConnectivityState(state, deadline, end),
+      );
+      if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
     }
   }
 

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
@@ -42,17 +43,14 @@ export class FollowedMap<Value>
   readonly #values = new Map<string, Value>();
   /** The mod revision of each key in `#values`. */
   readonly #revisions = new Map<string, number>();
-  readonly #closing = new AbortController();
-  readonly #closeSignal: AbortSignal;
+  readonly #closing: LinkedAbortController;
   readonly #client: KeyCalls;
   #initial = new Map<string, Item>();
   #isConnected = true;
 
   private constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, signal?: AbortSignal) {
     super();
-    this.#closeSignal = signal
-      ? AbortSignal.any([signal, this.#closing.signal])
-      : this.#closing.signal;
+    this.#closing = new LinkedAbortController(signal);
     this.#client = client;
     this.#prefix = prefix;
     this.#codec = codec;
@@ -139,13 +137,14 @@ export class FollowedMap<Value>
   }
 
   get #isClosed(): boolean {
-    return this.#closeSignal.aborted || this.#client.state === 'closed';
+    return this.#closing.signal.aborted || this.#client.state === 'closed';
   }
 
   async #follow({ onOutOfTouch, onInTouch }: ContactListeners, ready: () => void): Promise<void> {
+    using closing = this.#closing;
     const range = this.#prefix === '' ? {} : { prefix: this.#prefix };
     const messages = followRange(this.#client, range, {
-      signal: this.#closeSignal,
+      signal: closing.signal,
       onOutOfTouch: (reason) => {
         this.#isConnected = false;
         onOutOfTouch?.(reason);

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { partialImportError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
@@ -116,8 +117,7 @@ async function withinLimits<Result>(
   result: Promise<Result>,
 ): Promise<Result> {
   const deadline = deadlineOf(call) ?? Number.POSITIVE_INFINITY;
-  const waiting = new AbortController();
-  const stop = (): void => waiting.abort();
+  using waiting = new LinkedAbortController(call.signal);
   const expire = async (): Promise<never> => {
     while (Date.now() < deadline) {
       const ms = Math.min(deadline - Date.now(), timerMsMax);
@@ -126,12 +126,10 @@ async function withinLimits<Result>(
     throw deadlineError();
   };
   if (call.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
-  call.signal?.addEventListener('abort', stop);
   try {
-    return await Promise.race([result, expire()]);
+    return await race(result, expire());
   } finally {
-    call.signal?.removeEventListener('abort', stop);
-    stop();
+    waiting.abort();
   }
 }
 

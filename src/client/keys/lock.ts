@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
@@ -85,7 +86,7 @@ export class LockKey {
   readonly revision: number;
   /** Aborts when another contender may have acquired the lock. */
   readonly lost: AbortSignal;
-  readonly #deletion = new AbortController();
+  readonly #loss: LinkedAbortController;
   readonly #client: KvClient;
   readonly #prefix: string;
   readonly #lease: RenewedLease;
@@ -100,7 +101,8 @@ export class LockKey {
     this.key = key;
     this.revision = revision;
     this.#lease = lease;
-    this.lost = AbortSignal.any([lease.lost, this.#deletion.signal]);
+    this.#loss = new LinkedAbortController(lease.lost);
+    this.lost = this.#loss.signal;
   }
 
   /** Creates a key and resolves once it is first in the queue. */
@@ -117,7 +119,8 @@ export class LockKey {
     const { ttlMs = limits.defaultTtlMs } = options;
     const deadline = deadlineOf(options);
     const timer = new AbortController();
-    const signal = options.signal ? AbortSignal.any([options.signal, timer.signal]) : timer.signal;
+    using either = new LinkedAbortController(options.signal, timer.signal);
+    const { signal } = either;
     const stop = deadline === undefined ? undefined : abortAfter(timer, deadline - Date.now());
     let lease: RenewedLease | undefined;
     try {
@@ -155,7 +158,8 @@ export class LockKey {
    * holder's lease is still valid.
    */
   async #watchOwnKey(): Promise<void> {
-    const signal = AbortSignal.any([this.#lease.renewal.signal, this.lost]);
+    using either = new LinkedAbortController(this.#lease.renewal.signal, this.lost);
+    const { signal } = either;
     for (let retries = 0; !signal.aborted; retries += 1) {
       try {
         await delay(backoffMs(limits.watch, retries), undefined, { signal });
@@ -172,7 +176,7 @@ export class LockKey {
             new ContactNotifier({}),
           );
         }
-        if (!signal.aborted) this.#deletion.abort(keyLostError(this.key));
+        if (!signal.aborted) this.#loss.abort(keyLostError(this.key));
       } catch {
         // Retry. If the cluster stays unreachable, lease renewal fails and aborts `lost`.
       }
@@ -180,7 +184,8 @@ export class LockKey {
   }
 
   async #waitUntilFirst(signal: AbortSignal, contact: ContactNotifier): Promise<void> {
-    const end = AbortSignal.any([signal, this.lost]);
+    using either = new LinkedAbortController(signal, this.lost);
+    const end = either.signal;
     for (;;) {
       const before = await this.#findPredecessor(end);
       contact.onInTouch();

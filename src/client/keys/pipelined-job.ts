@@ -1,4 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
+import { onAbort } from '../../shared/async/abort.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { deadlineOf } from '../connection/call-limits.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
@@ -38,7 +39,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   #sentAt: number | undefined;
   readonly #resolve: (result: mokv.v1.IOperationResult | Promise<mokv.v1.IOperationResult>) => void;
   readonly #reject: (error: unknown) => void;
-  #stopWaiting: (() => void) | undefined;
+  #interruption: Disposable | undefined;
 
   /** `timeoutMs` is the default, used if the caller sets no timeout. */
   constructor({ key, operation, options }: KeyOperation, writes: Writes, timeoutMs: number) {
@@ -86,7 +87,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
 
   /** Calls `aborted` if the signal aborts before the job settles. */
   listenForAbort(signal: AbortSignal, aborted: () => void): void {
-    this.#stopWaiting = onAbort(signal, aborted);
+    this.#interruption = onAbort(signal, aborted);
   }
 
   succeed(result: mokv.v1.IOperationResult): void {
@@ -114,7 +115,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   #settle(): boolean {
     if (this.isSettled) return false;
     this.isSettled = true;
-    this.#stopWaiting?.();
+    this.#interruption?.[Symbol.dispose]();
     return true;
   }
 }
@@ -147,25 +148,4 @@ export class JobSet<Job extends { index: number | undefined }> {
   all(): Job[] {
     return this.#jobs.slice();
   }
-}
-
-const waiting = new WeakMap<AbortSignal, Set<() => void>>();
-
-/**
- * Calls `aborted` when the signal aborts. Registers only one listener per signal, because `addEventListener` scans all
- * existing listeners and thousands of calls may share a signal.
- * @returns a function that unregisters `aborted`.
- */
-function onAbort(signal: AbortSignal, aborted: () => void): () => void {
-  const known = waiting.get(signal);
-  const all = known ?? new Set();
-  if (known === undefined) {
-    waiting.set(signal, all);
-    const callAll = (): void => {
-      for (const one of all) one();
-    };
-    signal.addEventListener('abort', callAll, { once: true });
-  }
-  all.add(aborted);
-  return () => all.delete(aborted);
 }

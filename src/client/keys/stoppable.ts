@@ -1,3 +1,4 @@
+import { onAbort } from '../../shared/async/abort.ts';
 import { errorForCaller } from '../routing/call-errors.ts';
 
 /**
@@ -11,12 +12,12 @@ export function stoppable<Item>(
   const controller = new AbortController();
   const items = begin(controller.signal);
   const abort = (): void => controller.abort(signal?.reason);
-  let isStarted = false;
+  let interruption: Disposable | undefined;
   let isStopped = false;
 
   const stop = async (): Promise<IteratorResult<Item, void>> => {
     isStopped = true;
-    signal?.removeEventListener('abort', abort);
+    interruption?.[Symbol.dispose]();
     controller.abort();
     await items.return();
     return { done: true, value: undefined };
@@ -24,15 +25,14 @@ export function stoppable<Item>(
 
   const next = async (): Promise<IteratorResult<Item, void>> => {
     // Add the listener lazily, because the stream may never be read.
-    if (!isStarted) signal?.addEventListener('abort', abort, { once: true });
-    if (!isStarted && signal?.aborted) abort();
-    isStarted = true;
+    if (interruption === undefined && signal?.aborted) abort();
+    interruption ??= onAbort(signal, abort);
     try {
       const result = await items.next();
-      if (result.done) signal?.removeEventListener('abort', abort);
+      if (result.done) interruption[Symbol.dispose]();
       return result;
     } catch (error) {
-      signal?.removeEventListener('abort', abort);
+      interruption[Symbol.dispose]();
       if (isStopped) return { done: true, value: undefined };
       throw errorForCaller(error, signal);
     }

@@ -1,3 +1,4 @@
+import { onAbort } from '../../shared/async/abort.ts';
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { type MokvError, throwUncaught } from '../../shared/errors.ts';
 import type { ContactListeners } from '../kv-api.ts';
@@ -15,12 +16,12 @@ export class WatchReconnector implements Disposable {
   readonly #state: StateTracker;
   readonly #contact: ContactNotifier;
   readonly #signal: AbortSignal;
+  readonly #interruption: Disposable;
   /** The latest failure, or undefined while the watch is connected. */
   #failure: MokvError | undefined;
   #timer: NodeJS.Timeout | undefined;
   #releaseState: (() => void) | undefined;
 
-  /** `signal` must not be shared with other watches. */
   constructor(
     scheduler: ReconnectScheduler,
     state: StateTracker,
@@ -31,7 +32,7 @@ export class WatchReconnector implements Disposable {
     this.#contact = new ContactNotifier(options);
     this.#signal = options.signal;
     // Clean up on abort, because a watch that is no longer being read never disposes itself.
-    this.#signal.addEventListener('abort', () => this.#stop(), { once: true });
+    this.#interruption = onAbort(this.#signal, () => this.#stop());
   }
 
   /** Records a failure, and resolves when the watch should retry. */
@@ -53,15 +54,20 @@ export class WatchReconnector implements Disposable {
   }
 
   onConnected(): void {
-    this[Symbol.dispose]();
+    this.#finish();
     this.#contact.onInTouch();
+  }
+
+  [Symbol.dispose](): void {
+    this.#interruption[Symbol.dispose]();
+    this.#finish();
   }
 
   /**
    * Stops reconnecting. If this watch was disconnected, also lets the other waiting watches retry: any response to this
    * watch, even an error such as COMPACTED, shows that a server is reachable again.
    */
-  [Symbol.dispose](): void {
+  #finish(): void {
     if (this.#failure !== undefined) this.#scheduler.releaseAll();
     this.#stop();
   }
@@ -96,12 +102,12 @@ export class ReconnectScheduler {
   next(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const release = (): void => {
-        signal.removeEventListener('abort', release);
+        interruption[Symbol.dispose]();
         this.#waiting.delete(release);
         if (this.#waiting.size === 0) clearTimeout(this.#timer);
         resolve();
       };
-      signal.addEventListener('abort', release);
+      const interruption = onAbort(signal, release);
       this.#waiting.add(release);
       if (this.#waiting.size === 1) this.#schedule();
     });

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../shared/async/within.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import {
@@ -57,7 +57,7 @@ async function waitForFailure(
   try {
     const [code, killedBy] = await once(child, 'exit', { signal });
     if (code === 0) return undefined;
-    await Promise.race([closed, delay(limits.outputMs)]);
+    await within(limits.outputMs, closed);
     return code === null ? `was killed by ${killedBy}` : `exited with code ${code}`;
   } catch (error) {
     if (child.pid === undefined) {

@@ -1,5 +1,5 @@
-import { once } from 'node:events';
 import type { mokv } from '../../api/gen/messages.js';
+import { race } from '../../shared/async/abort.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { version } from '../../shared/version.ts';
@@ -239,14 +239,11 @@ export class Backups {
     let saving: Promise<{ readonly file: string; readonly bytes: number }> | undefined;
     try {
       using data = new BackupData(node, view, { cancel: (error) => this.#step?.abort(error) });
-      const { file, bytes } = await this.#withTimeout((signal) => {
+      const { file, bytes } = await this.#withTimeout(async (signal) => {
         saving = directory
           .removePartial((name) => name === node.id)
           .then(() => directory.save(origin, snapshotParts(view, source, data), signal));
-        return Promise.race([
-          saving,
-          once(signal, 'abort').then(() => Promise.reject(signal.reason)),
-        ]);
+        return (await race(saving, signal)) ?? Promise.reject(signal.reason);
       });
       const durationMs = Math.round(performance.now() - startMs);
       const { keys, revision } = view;

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { rejectUnusableAuditFile } from '../audit/open-audit.ts';
@@ -207,7 +208,7 @@ async function checkBackupDirectory(directory: string, log: Logger): Promise<voi
   const hanging = delay(limits.backupDirectoryMs, `timed out accessing ${directory}`, {
     ref: false,
   });
-  const reason = await Promise.race([checking, hanging]);
+  const reason = await race(checking, hanging);
   if (reason !== undefined) log.warn({ reason }, 'backup-dir cannot be used');
 }
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
+import { onAbort, race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { describeVerifyError, isVerificationError } from '../../shared/net/certificate-validity.ts';
@@ -159,8 +160,7 @@ async function withConnection<Result>(
   use: (socket: Socket) => Promise<Result>,
 ): Promise<Result> {
   const socket = connect({ ...address, noDelay: true });
-  const abort = () => socket.destroy(new Error('connection timed out'));
-  signal.addEventListener('abort', abort, { once: true });
+  using _ = onAbort(signal, () => socket.destroy(new Error('connection timed out')));
   try {
     signal.throwIfAborted();
     await once(socket, 'connect');
@@ -170,8 +170,6 @@ async function withConnection<Result>(
   } catch (error) {
     socket.destroy();
     throw error;
-  } finally {
-    signal.removeEventListener('abort', abort);
   }
 }
 
@@ -207,7 +205,7 @@ async function upgradeToTls(
     presented = tls.getPeerCertificate();
   });
   // The raw socket closes when the attempt is aborted, and the TLS socket when the handshake fails.
-  await Promise.race([once(tls, 'secureConnect'), rejectOnClose(socket), rejectOnClose(tls)]).catch(
+  await race(once(tls, 'secureConnect'), rejectOnClose(socket), rejectOnClose(tls)).catch(
     (error) => {
       const code = errnoCodeOf(error) ?? '';
       if (!isVerificationError(code)) throw error;

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
+import { race } from '../../shared/async/abort.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { electionTimeouts } from '../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -56,7 +57,8 @@ export async function probePeer(
     if (!speaksMokv) {
       return { speaksMokv, clusterId: undefined, clusterVersion: clusterVersions.first };
     }
-    const response = await sendPreVote(socket, buildPreVote(self, peer, term), signal);
+    const response = await race(sendPreVote(socket, buildPreVote(self, peer, term)), signal);
+    if (response === undefined) throw new MokvError('UNAVAILABLE', 'the peer did not respond');
     const { clusterId, clusterVersion = clusterVersions.first } = response;
     const gossipAddress = response.type === 'preVoteResponse' ? response.gossipAddress : undefined;
     return { speaksMokv, clusterId, clusterVersion, gossipAddress };
@@ -70,10 +72,9 @@ function buildPreVote(from: Peer, to: Peer, term: number): PreVote {
   return { ...envelope, type: 'preVote', rpcId: 0, term, lastLogIndex: 0, lastLogTerm: 0 };
 }
 
-function sendPreVote(socket: Duplex, preVote: PreVote, signal: AbortSignal): Promise<RaftResponse> {
+function sendPreVote(socket: Duplex, preVote: PreVote): Promise<RaftResponse> {
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => reject(new MokvError('UNAVAILABLE', reason));
-    signal.addEventListener('abort', () => fail('the peer did not respond'), { once: true });
     socket.on('error', (error) => fail(messageOf(error)));
     socket.on('close', () => fail('the peer closed the connection'));
     const parser = new ResponseParser();
@@ -150,6 +151,6 @@ export class SelfProbe {
     const response = once(socket, 'data', { signal }).then((): AddressOwner => 'other');
     const preVote = buildPreVote(this.#self, this.#self, 1);
     socket.write(encodeRequest({ ...preVote, lastLogIndex: this.#token, lastLogTerm: 1 }));
-    return Promise.race([arrival, response]);
+    return race(arrival, response);
   }
 }

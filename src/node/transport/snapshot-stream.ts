@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
+import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { InstallSnapshot } from '../raft/messages.ts';
@@ -40,18 +41,30 @@ export async function sendSnapshot(
   transfer: SnapshotTransfer,
 ): Promise<DecodedResponse> {
   const { signal, rpcTimeoutMs } = transfer;
-  const socket = await transfer.dial(AbortSignal.any([signal, timeoutSignal(rpcTimeoutMs)]));
+  using dialing = new LinkedAbortController(signal, AbortSignal.timeout(rpcTimeoutMs));
+  const socket = await transfer.dial(dialing.signal);
   try {
     const snapshot = await transfer.openSnapshot(request.snapshot);
     const timeoutMs = snapshotTimeoutMs(snapshot.sizeBytes, rpcTimeoutMs);
-    const deadline = AbortSignal.any([signal, timeoutSignal(timeoutMs), closeSignal(socket)]);
-    const response = readResponse(socket, request, deadline);
+    // Stays linked after the response, so that closing the socket stops `writeFile`.
+    const sending = new LinkedAbortController(
+      signal,
+      AbortSignal.timeout(timeoutMs),
+      closeSignal(socket),
+    );
+    const response = readResponse(socket, request);
     const file = writeFile(socket, encodeRequest(request, snapshot.sizeBytes), {
       ...snapshot,
-      signal: deadline,
+      signal: sending.signal,
     });
     // If the peer responds before the whole file is sent, it has rejected the snapshot, so stop sending.
-    return await Promise.race([response, file.then(() => response)]);
+    const decoded = await race(
+      response,
+      file.then(() => response),
+      sending.signal,
+    );
+    if (decoded === undefined) throw sending.signal.reason;
+    return decoded;
   } finally {
     socket.destroy();
   }
@@ -61,13 +74,6 @@ export async function sendSnapshot(
 function snapshotTimeoutMs(sizeBytes: number, rpcTimeoutMs: number): number {
   const portions = Math.ceil(sizeBytes / limits.bytesPerTimeout);
   return Math.max(limits.timeoutMsMin, rpcTimeoutMs * portions);
-}
-
-/** Node 20 garbage-collects a timeout signal referenced only by `AbortSignal.any`, unless it has a listener. */
-function timeoutSignal(ms: number): AbortSignal {
-  const signal = AbortSignal.timeout(ms);
-  signal.addEventListener('abort', () => undefined, { once: true });
-  return signal;
 }
 
 function closeSignal(socket: Duplex): AbortSignal {
@@ -97,16 +103,9 @@ async function writeFile(
     throw new MokvError('CORRUPT', `snapshot size mismatch: expected ${sizeBytes} bytes`);
 }
 
-async function readResponse(
-  socket: Duplex,
-  request: InstallSnapshot,
-  signal: AbortSignal,
-): Promise<DecodedResponse> {
+function readResponse(socket: Duplex, request: InstallSnapshot): Promise<DecodedResponse> {
   const parser = new ResponseParser();
   return new Promise((resolve, reject) => {
-    const fail = () => reject(signal.reason);
-    if (signal.aborted) return fail();
-    signal.addEventListener('abort', fail, { once: true });
     socket.on('data', (chunk: Buffer) => {
       try {
         parser.push(chunk);

@@ -1,17 +1,16 @@
-/**
- * Resolves with undefined if `work` takes longer than `ms`. The work is not cancelled, and a later rejection is
- * ignored.
- */
-export async function within<Result>(
+import { type Contender, type Outcome, race } from './abort.ts';
+
+/** Like `race`, but also resolves with undefined after `ms`. */
+export async function within<const Contenders extends readonly Contender[]>(
   ms: number,
-  work: Promise<Result>,
-): Promise<Result | undefined> {
+  ...contenders: Contenders
+): Promise<Outcome<Contenders[number]> | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), ms);
   });
   try {
-    return await Promise.race([work, timeout]);
+    return await race(...contenders, timeout);
   } finally {
     clearTimeout(timer);
   }

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { race } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
@@ -45,7 +46,7 @@ export function createEffects(
   };
   const commandLine = new CommandLine(options, control, dispatchAll);
   // Cancel the command on shutdown, so that an unanswered prompt does not keep the process alive.
-  options.signal.addEventListener('abort', () => commandLine.stop(), { once: true });
+  void race(options.signal).then(() => commandLine.stop());
   const parts = { options, control, commandLine, typeAhead };
   return dispatchAll;
 }

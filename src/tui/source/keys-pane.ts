@@ -1,5 +1,5 @@
-import { addAbortListener } from 'node:events';
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
+import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { compileContains, compilePattern } from '../../shared/keys/key-pattern.ts';
@@ -102,8 +102,7 @@ export class KeysPane {
     const isAwaited = this.#reload.signal.aborted || this.#total === undefined;
     this.#reload = new AbortController();
     const { signal } = this.#reload;
-    // Avoid `AbortSignal.any`, which would leak a reference on the long-lived pane signal for every read.
-    using _ = addAbortListener(paneSignal, () => this.refresh());
+    using _ = onAbort(paneSignal, () => this.refresh());
     const startedMs = performance.now();
     try {
       const page = await this.#show(

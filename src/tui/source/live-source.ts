@@ -1,4 +1,4 @@
-import { whenAborted } from '../../shared/async/abort.ts';
+import { race } from '../../shared/async/abort.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
 import { parseSearch } from '../lists/keys.ts';
 import { consistencyOf, outageOf } from '../state/staleness.ts';
@@ -79,7 +79,7 @@ export class LiveSource {
     this.#repeat((own) => this.#poll.pollPool(own), this.#controller.signal);
     this.#applySubscriptions();
     try {
-      await Promise.race([whenAborted(signal), this.#failure.promise]);
+      await race(signal, this.#failure.promise);
     } finally {
       unsubscribe();
       updates.stop();

@@ -1,25 +1,17 @@
+import { within } from '../../shared/async/within.ts';
+
 /** Runs polling loops with interruptible delays. */
 export class Polling {
-  readonly #sleepers = new Set<() => void>();
+  #woken = Promise.withResolvers<void>();
 
   /** Resolves after `ms`, when the signal is aborted, or when `wake` is called. */
-  pause(ms: number, signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return Promise.resolve();
-    return new Promise((resolve) => {
-      const end = (): void => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', end);
-        this.#sleepers.delete(end);
-        resolve();
-      };
-      const timer = setTimeout(end, ms);
-      signal.addEventListener('abort', end, { once: true });
-      this.#sleepers.add(end);
-    });
+  async pause(ms: number, signal: AbortSignal): Promise<void> {
+    await within(ms, this.#woken.promise, signal);
   }
 
   wake(): void {
-    for (const end of [...this.#sleepers]) end();
+    this.#woken.resolve();
+    this.#woken = Promise.withResolvers();
   }
 
   /** @param job resolves with the milliseconds to wait before the next run. */

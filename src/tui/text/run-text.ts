@@ -1,4 +1,4 @@
-import { addAbortListener } from 'node:events';
+import { onAbort } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
@@ -97,7 +97,7 @@ async function whenState(
 ): Promise<boolean> {
   if (predicate(store.getState())) return true;
   const { promise, resolve } = Promise.withResolvers<boolean>();
-  using _ = addAbortListener(signal, () => resolve(false));
+  using _ = onAbort(signal, () => resolve(false));
   const unsubscribe = store.subscribe(() => {
     if (predicate(store.getState())) resolve(true);
   });

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -123,11 +124,12 @@ async function follow(
   { selection, idle, printer, launcher }: WatchState,
 ): Promise<void> {
   const { options } = run;
+  using end = new LinkedAbortController(run.signal, idle.signal);
   const messages = client.watch(watchedRange(selection), {
     fromRevision: options.fromRev,
     initial: options.initial,
     progressIntervalMs: options.idle === undefined ? undefined : limits.idleProgressMs,
-    signal: AbortSignal.any([run.signal, idle.signal]),
+    signal: end.signal,
     ...connectionListeners(run),
   });
   const isSelected = createKeyFilter(selection);

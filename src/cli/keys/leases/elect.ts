@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { ElectedLeader } from '../../../client/keys/election.ts';
-import { whenAborted } from '../../../shared/async/abort.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -131,7 +131,7 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
 }
 
 async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<number> {
-  await whenAborted(AbortSignal.any([lost, signal]));
+  await race(lost, signal);
   return exitCodeOfSignal(signal.reason);
 }
 

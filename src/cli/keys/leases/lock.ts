@@ -2,6 +2,7 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { HeldLock } from '../../../client/keys/lock.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -88,10 +89,10 @@ async function acquire(
   if (options.wait === 0 && first !== undefined) throw alreadyHeldError(run, name, first);
   if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayKeyHint(first));
   const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
-  const timer = new AbortController();
+  using timer = new LinkedAbortController(run.signal);
   const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
   try {
-    const signal = AbortSignal.any([run.signal, timer.signal]);
+    const { signal } = timer;
     return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionListeners(run) });
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;

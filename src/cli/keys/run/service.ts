@@ -1,5 +1,5 @@
-import { addAbortListener } from 'node:events';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
+import { LinkedAbortController, onAbort, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import type { Run } from '../../command-context.ts';
@@ -59,7 +59,7 @@ export class Service {
     const { signal } = this.#run;
     if (this.hasProgram) this.#launch();
     void this.register();
-    using _ = addAbortListener(signal, () => {
+    using _ = onAbort(signal, () => {
       void this.deregister();
       this.#exit.resolve(this.#program?.exited ?? exitCodeOfSignal(signal.reason));
     });
@@ -134,11 +134,9 @@ export class Service {
     signal: AbortSignal,
     work: (signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
-    const either = AbortSignal.any([signal, this.#running.signal]);
-    const { promise, resolve } = Promise.withResolvers<void>();
-    using _ = addAbortListener(either, () => resolve());
-    await Promise.race([work(either), promise]);
-    either.throwIfAborted();
+    using either = new LinkedAbortController(signal, this.#running.signal);
+    await race(work(either.signal), either.signal);
+    either.signal.throwIfAborted();
   }
 
   /** Rejects with UNHEALTHY if --check does not pass within --start-timeout. */

@@ -1,4 +1,5 @@
 import type { KvClient } from '../../../client/kv-client.ts';
+import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { backoffMs } from '../../../shared/async/backoff.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -75,8 +76,8 @@ export class Supervisor {
       await this.#service.reload(signal);
       return 0;
     }
-    const exited = new AbortController();
-    const active = AbortSignal.any([signal, exited.signal]);
+    using exited = new LinkedAbortController(signal);
+    const active = exited.signal;
     const exit = this.#service.run().finally(() => exited.abort());
     const isFollowing = options.prefix !== undefined && !options.once;
     await Promise.allSettled([

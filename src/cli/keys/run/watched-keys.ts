@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { followRange } from '../../../client/keys/follow-range.ts';
 import type { RestrictionListener, WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { onAbort } from '../../../shared/async/abort.ts';
 import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -113,7 +114,6 @@ export class WatchedKeys {
 
   /** Watches until the signal aborts. All errors are retried, since even a revoked permission may be granted again. */
   watch(signal: AbortSignal): void {
-    signal.addEventListener('abort', () => this.#wake?.(), { once: true });
     for (const prefix of this.#prefixes) void this.#watch(prefix, signal);
   }
 
@@ -127,6 +127,7 @@ export class WatchedKeys {
     if (this.#changedRevision <= this.#readRevision && !signal.aborted) {
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#wake = resolve;
+      using _ = onAbort(signal, resolve);
       await (retryMs === undefined ? promise : within(retryMs, promise));
     }
     const { settle } = this.#run.options;

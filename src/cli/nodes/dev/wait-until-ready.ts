@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readCredentials } from '../../../client/connection/credentials.ts';
 import { KvClient } from '../../../client/kv-client.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -20,7 +21,7 @@ export async function raceNodeExit(
     throw await exitError(name, child);
   });
   // Once `work` has finished, later node exits are ignored.
-  await Promise.race([work, ...failures]);
+  await race(work, ...failures);
 }
 
 /** Resolves when every node is a voter and ready. */

@@ -1,7 +1,6 @@
 import { openSync } from 'node:fs';
 import { close, url } from 'node:inspector';
 import { basename, dirname } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
@@ -19,7 +18,8 @@ import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
 import { DiskReserve } from '../../../node/storage/disk-reserve.ts';
 import { readDataOwner } from '../../../node/storage/node-file.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
-import { whenAborted } from '../../../shared/async/abort.ts';
+import { race } from '../../../shared/async/abort.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { toFileError } from '../../../shared/files/file-error.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -127,8 +127,7 @@ async function runUntilStopped(
       configuration: configurationTexts(loaded),
     });
     start.catch(() => setStorageState('closed'));
-    const interrupted = whenAborted(signal);
-    node = await Promise.race([start, failure.promise, interrupted]);
+    node = await race(start, failure.promise, signal);
     if (node === undefined) {
       // The node was stopped during startup. Do not wait for startup to finish, because it may be stuck on DNS or need
       // minutes to load data. Exiting now is safe, because storage is crash-safe.
@@ -139,14 +138,10 @@ async function runUntilStopped(
     onStarted(node, logger);
     systemd?.started(statusOf(node, config, isFirst));
     if (isFirst) void printNextSteps(context, { loaded, node, logger }, ending.signal);
-    const reason = await Promise.race([
-      interrupted.then(() => signal.reason),
-      departure.promise,
-      failure.promise,
-    ]);
+    const reason = (await race(signal, departure.promise, failure.promise)) ?? signal.reason;
     log.info({ reason }, 'stopping');
     systemd?.stopping();
-    await Promise.race([failure.promise, node.stop()]);
+    await race(failure.promise, node.stop());
     setStorageState('closed');
     log.info({}, 'stopped');
   } finally {
@@ -211,12 +206,13 @@ async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'
  * Rejects with CANCELLED if a startup step is still running shortly after a stop signal, which indicates stuck file
  * I/O.
  */
-export function raceStop<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
-  const timedOut = whenAborted(signal).then(async () => {
-    await delay(limits.stepMs);
-    throw new MokvError('CANCELLED', 'startup canceled: timed out waiting for file I/O');
-  });
-  return Promise.race([step, timedOut]);
+export async function raceStop<Result>(
+  signal: AbortSignal,
+  step: Promise<Result>,
+): Promise<Result> {
+  const finished = step.then(() => true);
+  if ((await race(finished, signal)) || (await within(limits.stepMs, finished))) return step;
+  throw new MokvError('CANCELLED', 'startup canceled: timed out waiting for file I/O');
 }
 
 /**

@@ -1,8 +1,8 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../../../node/runtime/logger.ts';
+import { within } from '../../../shared/async/within.ts';
 import { childEnvironment, takeVariable } from '../../environment.ts';
 
 const limits = {
@@ -88,7 +88,7 @@ export class SystemdNotifier {
     // Clear the status, or systemctl would keep showing it after the service has stopped.
     this.#setStatus('');
     this.#shell.stdin.end();
-    await Promise.race([this.#exited, delay(limits.closeMs, undefined, { ref: false })]);
+    await within(limits.closeMs, this.#exited);
   }
 
   #setStatus(status: string): void {

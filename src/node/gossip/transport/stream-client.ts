@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Exchange, ExchangeResponse } from '../core/output.ts';
@@ -32,8 +33,7 @@ export async function dialExchange(
   });
   const stop = (reason: string) => () => socket.destroy(new Error(reason));
   const deadline = setTimeout(stop('the peer did not respond in time'), timeoutMs);
-  const abort = stop('the node is stopping');
-  signal.addEventListener('abort', abort);
+  using _ = onAbort(signal, stop('the node is stopping'));
   try {
     socket.write(encodeStream(request, keyring));
     const isEncrypted = keyring !== undefined;
@@ -41,7 +41,6 @@ export async function dialExchange(
     return validateResponse(exchange, response);
   } finally {
     clearTimeout(deadline);
-    signal.removeEventListener('abort', abort);
     socket.destroy();
   }
 }

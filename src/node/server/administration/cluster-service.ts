@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
+import { within } from '../../../shared/async/within.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
@@ -80,10 +80,8 @@ async function relayedStatus(
     return member && callLeader(leaderCalls, clusterService.status, {}, { ...call, member });
   }
   if (!ofLeader || isLeader(node)) return undefined;
-  return Promise.race([
-    callLeader(leaderCalls, clusterService.status, {}, call),
-    delay(scaleTimeout(limits.leaderStatusMs, node), undefined, { ref: false }),
-  ]);
+  const timeoutMs = scaleTimeout(limits.leaderStatusMs, node);
+  return within(timeoutMs, callLeader(leaderCalls, clusterService.status, {}, call));
 }
 
 function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {

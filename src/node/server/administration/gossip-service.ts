@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { gossipService } from '../../../api/services.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -148,7 +149,7 @@ async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
     ended: () => done.resolve(),
   });
   try {
-    await Promise.race([stream.whenCancelled(), done.promise]);
+    await race(stream.whenCancelled(), done.promise);
   } finally {
     stop();
   }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { commit, version } from '../../../shared/version.ts';
@@ -231,7 +232,7 @@ async function sendFeed<Item, Response>(
       const next = new Promise<void>((resolve) => {
         arrived = resolve;
       });
-      await Promise.race([stream.whenCancelled(), next]);
+      await race(stream.whenCancelled(), next);
     }
   } finally {
     unsubscribe();

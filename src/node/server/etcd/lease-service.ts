@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { keysService } from '../../../api/services.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
@@ -186,7 +187,7 @@ async function keepAlive(
     }
     await responded;
   };
-  await Promise.race([respondToAll(), failed.promise]);
+  await race(respondToAll(), failed.promise);
 }
 
 const responseBytes = 64;

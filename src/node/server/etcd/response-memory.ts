@@ -1,3 +1,4 @@
+import { race } from '../../../shared/async/abort.ts';
 import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
@@ -130,7 +131,7 @@ export class ResponseMemory implements Disposable {
       this.sources.length === 0
         ? undefined
         : this.#views?.read(this.sources, { cancel: ended.reject });
-    await Promise.race([reservation.granted, ended.promise]);
+    await race(reservation.granted, ended.promise);
     if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the client canceled the request');
   }
 }

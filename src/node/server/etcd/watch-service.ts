@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { race } from '../../../shared/async/abort.ts';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
@@ -86,7 +87,7 @@ class WatchStream {
     this.#stream.beforeTerminate(() => this.#sendFinalProgress());
     this.#serve(requests).catch(this.#ended.reject);
     try {
-      await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
+      await race(this.#ended.promise, this.#stream.whenCancelled());
     } finally {
       this.#isEnded = true;
       for (const open of this.#open.values()) this.#close(open);

@@ -1,5 +1,6 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
+import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
 import { type StoreView, treesOf } from '../../kv/store-state.ts';
@@ -109,7 +110,7 @@ export class WatchCall implements WatchEncoder {
     }
     this.#scheduleProgress(this.#progressMs);
     try {
-      await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
+      await race(this.#ended.promise, this.#stream.whenCancelled());
     } finally {
       clearTimeout(this.#progress);
       this.#watch = undefined;
@@ -189,7 +190,7 @@ export class WatchCall implements WatchEncoder {
       }
       if (bytes >= limits.chunkBytesMin) {
         const room = this.#stream.waitForCapacity(bytes);
-        if (room !== undefined) await Promise.race([room, this.#ended.promise]);
+        if (room !== undefined) await race(room, this.#ended.promise);
         this.#permission.check();
         this.#write(this.#messages.initial(view.revision, items));
         items = [];

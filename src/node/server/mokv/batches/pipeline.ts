@@ -1,4 +1,5 @@
 import type { mokv } from '../../../../api/gen/messages.js';
+import { race } from '../../../../shared/async/abort.ts';
 import type { Pacer } from '../../../pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
@@ -45,7 +46,7 @@ export async function runPipeline(
   }, limits.heartbeatMs);
   try {
     // An internal error fails the call immediately, even if the client is idle.
-    await Promise.race([submitAll(pipeline, exchange), fatal.promise]);
+    await race(submitAll(pipeline, exchange), fatal.promise);
   } finally {
     clearInterval(heartbeat);
     pipeline.close();
