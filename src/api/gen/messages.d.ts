@@ -4454,6 +4454,9 @@ export namespace mokv {
 
             /** StatusResponse uncoveredHost */
             uncoveredHost?: (string|null);
+
+            /** StatusResponse nodeVersion */
+            nodeVersion?: (string|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4614,6 +4617,9 @@ export namespace mokv {
 
             /** StatusResponse uncoveredHost. */
             public uncoveredHost: string;
+
+            /** StatusResponse nodeVersion. */
+            public nodeVersion: string;
 
             /**
              * Creates a new StatusResponse instance using the specified properties.

@@ -11490,6 +11490,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [clusterVersionMax] StatusResponse clusterVersionMax
              * @property {boolean|null} [managed] StatusResponse managed
              * @property {string|null} [uncoveredHost] StatusResponse uncoveredHost
+             * @property {string|null} [nodeVersion] StatusResponse nodeVersion
              */
 
             /**
@@ -11912,6 +11913,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.uncoveredHost = "";
 
+            /**
+             * StatusResponse nodeVersion.
+             * @member {string} nodeVersion
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.nodeVersion = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12096,6 +12105,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 54, wireType 0 =*/432).bool(message.managed);
                 if (message.uncoveredHost != null && Object.hasOwnProperty.call(message, "uncoveredHost"))
                     writer.uint32(/* id 55, wireType 2 =*/442).string(message.uncoveredHost);
+                if (message.nodeVersion != null && Object.hasOwnProperty.call(message, "nodeVersion"))
+                    writer.uint32(/* id 56, wireType 2 =*/450).string(message.nodeVersion);
                 return writer;
             };
 
@@ -12341,6 +12352,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 55: {
                             message.uncoveredHost = reader.string();
+                            break;
+                        }
+                    case 56: {
+                            message.nodeVersion = reader.string();
                             break;
                         }
                     default:

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
+import { versionWithoutTlsLeak } from '../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { buildText } from '../../shared/version.ts';
@@ -350,6 +351,10 @@ function logMemory(config: NodeConfig, log: Logger): void {
   const store = formatBytes(computeStoreBudget(config.memory, config.stateLimits).bytes);
   log.info({ memory: formatBytes(bytes), source, store }, 'memory budget');
   for (const reason of memoryWarnings(config)) log.warn({ reason }, 'the memory may not be enough');
+  const fixed = config.security && versionWithoutTlsLeak(process.version);
+  if (fixed === undefined) return;
+  const facts = { nodejs: process.version, fix: `install Node.js ${fixed} or later` };
+  log.warn(facts, 'this Node.js version leaks memory with each TLS connection');
 }
 
 function createQuota(

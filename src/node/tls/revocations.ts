@@ -5,6 +5,7 @@ import { isRevokedBy, type RevocationList, readRevocationFile } from '../../pki/
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { lacksRoot } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf } from '../../shared/net/certificate-validity.ts';
+import { peerCertificateOf } from '../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
@@ -167,7 +168,7 @@ export class Revocations {
    */
   checkConnection(
     socket: TLSSocket,
-    certificate: X509Certificate | undefined = socket.getPeerX509Certificate(),
+    certificate: X509Certificate | undefined = peerCertificateOf(socket),
   ): string | undefined {
     if (certificate === undefined) return 'no certificate was presented';
     const chain = this.#buildChain(certificate, this.#authorities);

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { messageOf } from '../../shared/errors.ts';
 import { describeVerifyError } from '../../shared/net/certificate-validity.ts';
+import { peerCertificateOf } from '../../shared/net/peer-certificates.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import { configureSocket } from './dial-peer.ts';
 import { acceptHandshake } from './plaintext-handshake.ts';
@@ -160,7 +161,7 @@ export class RaftListener {
       socket.destroy();
       return;
     }
-    const certificate = socket.getPeerX509Certificate();
+    const certificate = peerCertificateOf(socket);
     const refusal = findRejectionReason(socket, certificate, security);
     if (certificate === undefined || refusal !== undefined) {
       socket.destroy();

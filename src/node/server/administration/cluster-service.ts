@@ -208,6 +208,7 @@ function statusResponse(
     storeBytes,
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
+    nodeVersion: process.version,
     uptimeMs: Math.round(uptimeMs),
     wallClockMs: Date.now(),
     storeClockMs: node.timeMs,

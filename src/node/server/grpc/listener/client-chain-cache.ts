@@ -1,5 +1,10 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
+import {
+  isLeakAvoidable,
+  linkedCertificates,
+  sentCertificates,
+} from '../../../../shared/net/peer-certificates.ts';
 
 const limits = {
   cacheSizeMax: 64,
@@ -9,8 +14,10 @@ const limits = {
 export interface ClientChain {
   readonly certificate: X509Certificate;
   readonly fields: PeerCertificate;
-  /** Intermediate CAs sent with the certificate. */
+  /** The certificate's issuers, in any order. */
   readonly intermediates: readonly X509Certificate[];
+  /** Whether `intermediates` may lack a CA that the client sent (see `linkedCertificates`). */
+  readonly mayBePartial: boolean;
 }
 
 /**
@@ -19,23 +26,22 @@ export interface ClientChain {
  */
 export class ClientChainCache {
   readonly #recent = new Map<string, ClientChain>();
+  readonly #avoidsLeak = isLeakAvoidable(process.version);
 
-  /**
-   * Returns the client's chain, or undefined if it sent none. Node exposes the intermediates only on the first access.
-   */
+  /** Returns the client's chain, or undefined if it sent none. */
   of(socket: TLSSocket): ClientChain | undefined {
-    const chain = [];
-    for (let one = socket.getPeerX509Certificate(); one; one = one.issuerCertificate)
-      chain.push(one);
-    const [certificate, ...intermediates] = chain;
-    if (certificate === undefined) return undefined;
+    const chain = this.#avoidsLeak ? linkedCertificates(socket) : sentCertificates(socket);
     const name = chain.map(({ fingerprint256 }) => fingerprint256).join();
-    let presented = this.#recent.get(name);
-    if (presented === undefined) {
-      if (this.#recent.size >= limits.cacheSizeMax) this.#recent.clear();
-      presented = { certificate, intermediates, fields: socket.getPeerCertificate() };
-      this.#recent.set(name, presented);
-    }
+    const known = this.#recent.get(name);
+    if (known !== undefined) return known;
+    const [certificate, ...intermediates] = chain.map((one) =>
+      one instanceof X509Certificate ? one : new X509Certificate(one.raw),
+    );
+    if (certificate === undefined) return undefined;
+    if (this.#recent.size >= limits.cacheSizeMax) this.#recent.clear();
+    const fields = socket.getPeerCertificate();
+    const presented = { certificate, intermediates, fields, mayBePartial: this.#avoidsLeak };
+    this.#recent.set(name, presented);
     return presented;
   }
 }
