@@ -81,7 +81,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
   );
 
   // --reuse-values replaces the defaults of the new chart with those of the installed one.
-  it.for(['1af3074', 'c18bc58'])(
+  it.for(['1af3074', 'c18bc58', '20fae4b'])(
     'renders the same with the defaults of %s',
     (commit, { onTestFinished }) => {
       const copy = mkdtempSync(join(tmpdir(), 'mokv-chart-'));
