@@ -1,3 +1,4 @@
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readSnapshotData } from '../../src/api/snapshot-file.ts';
@@ -6,6 +7,7 @@ import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
 import { electionTimeouts } from '../../src/shared/cluster/election-timeout.ts';
+import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
@@ -19,6 +21,11 @@ import {
   releasedSamples,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
+import {
+  connectWithAccess,
+  handshake,
+  ManagedCluster,
+} from '../support/released/managed-cluster.ts';
 import { createUserState } from '../support/released/user-state.ts';
 
 /** Number of graceful leader restarts on the old release, used as the baseline for write pauses. */
@@ -30,26 +37,43 @@ const timeoutMs = 300_000;
 /** Raft's election timeouts are random between one and two times their setting. */
 const electionSpread = 2;
 
+/** Invitations and managed nodes came in 0.4.0. */
+const withoutInvitations = ['321f01d', '1af3074', 'c18bc58'];
+
 for (const commit of releasedCommits) {
   const isThere = hasReleased(commit, `tests of the upgrade from ${commit}`);
-  describe.runIf(isThere)(`a cluster of ${commit}`, () => upgradesFrom(commit));
+  describe.runIf(isThere)(`a cluster of ${commit}`, () => {
+    const released = buildForSuite(commit);
+    describe('formed by hand', () => upgradesFrom(commit, released));
+    if (!withoutInvitations.includes(commit))
+      describe('formed by invitation', () => managedUpgradesFrom(released));
+  });
 }
 
-function upgradesFrom(commit: string): void {
+type Release = Pick<ReleasedBuild, 'path'>;
+
+/** Builds the release once, before the first test of the current suite. */
+function buildForSuite(commit: string): Release {
+  let build: ReleasedBuild;
+  beforeAll(async () => {
+    build = await buildReleased(commit);
+  });
+  afterAll(() => build.remove());
+  return {
+    get path() {
+      return build.path;
+    },
+  };
+}
+
+function upgradesFrom(commit: string, released: Release): void {
   const hasEtcdApi = commit !== '321f01d';
   /** Users came in 0.3.0, together with tokens, authors, counters and retention. */
   const hasUsers = hasEtcdApi && commit !== '1af3074';
   const backup = join(releasedSamples, commit, 'backup.mokv');
-  let released: ReleasedBuild;
   let cluster: KeyCluster;
   let client: KvClient;
   let load: KeyLoad;
-
-  beforeAll(async () => {
-    released = await buildReleased(commit);
-  });
-
-  afterAll(() => released.remove());
 
   beforeEach(async () => {
     cluster = await KeyCluster.start(
@@ -344,6 +368,73 @@ function upgradesFrom(commit: string): void {
       nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }],
     });
   }
+}
+
+function managedUpgradesFrom(released: Release): void {
+  it(
+    'keeps its data, access control, settings and invitations when upgraded without flags',
+    async () => {
+      await using cluster = new ManagedCluster(released.path);
+      const settings = ['--client-auth=certificate,token', '--tls-min-version=1.3'];
+      const first = await cluster.init(settings);
+      const second = await cluster.join(await cluster.invite(first));
+      await cluster.join(await cluster.invite(first));
+      await until('all members to vote', async () => {
+        const { servers } = JSON.parse(await cluster.run(first, ['status', '-j']));
+        return servers.filter(({ voter }: { voter: boolean }) => voter).length === 3 || undefined;
+      });
+
+      const ofRelease = (line: string, stdin = ''): Promise<string> =>
+        cluster.run(first, line.split(' '), stdin);
+      await ofRelease('set app/color blue');
+      await ofRelease('set secret 1');
+      const revoked = await ofRelease('user add ann --credential certificate --out -');
+      const certificate = await ofRelease('user issue ann --credential certificate --out -');
+      const token = await ofRelease('user issue ann --credential token --out -');
+      // Only the policy file gives ann any permissions.
+      const policy = await readFile(join(first.home, '.mokv/policy.csv'), 'utf8');
+      await ofRelease('acl policy set -', `${policy}p, ann, app/*, read\n`);
+      const lostFile = join(first.home, 'lost.mokv');
+      await writeFile(lostFile, revoked, { mode: 0o600 });
+      await cluster.run(first, ['cert', 'revoke', lostFile]);
+      const oldInvitation = await cluster.invite(first);
+      // One node then loads this state from the release's snapshot, and the others from its log.
+      await ofRelease('wait --nodes 3');
+      await cluster.run(second, ['raft', 'compact', 'n2']);
+      const data = await ofRelease('export');
+      expect(data).toContain('"app/color"');
+
+      await cluster.upgrade();
+      // Tokens are accepted only because of the remembered client-auth.
+      await using byToken = await connectWithAccess(token);
+      for (const { endpoint } of cluster.nodes) {
+        const at = parseEndpoint(endpoint);
+        expect(await byToken.access.whoAmI({ at })).toMatchObject({ user: 'ann' });
+      }
+      await cluster.join(oldInvitation);
+      await cluster.join(await cluster.invite(second));
+      await cluster.run(first, ['wait', '--nodes', '5']);
+
+      expect(await cluster.run(first, ['export'])).toBe(data);
+      for (const node of cluster.nodes) {
+        const at = parseEndpoint(node.endpoint);
+        await using ann = await connectWithAccess(certificate, node);
+        // Stale reads are not forwarded, so they test this node's data and policy file.
+        const read = (key: string) => ann.get(key, { consistency: 'stale' });
+        expect(await read('app/color')).toMatchObject({ value: Buffer.from('blue') });
+        await expect(read('secret')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+        await using rejected = await connectWithAccess(revoked, node);
+        await expect(rejected.access.whoAmI({ at })).rejects.toMatchObject({
+          code: 'UNAUTHENTICATED',
+          message: expect.stringContaining('revoked'),
+        });
+        await expect(handshake(node, 'TLSv1.2')).rejects.toMatchObject({
+          code: 'ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION',
+        });
+      }
+    },
+    timeoutMs,
+  );
 }
 
 interface Status {

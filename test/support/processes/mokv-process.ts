@@ -125,12 +125,18 @@ export class NodeProcess {
     ports: Partial<NodePorts> = {},
   ): Promise<NodeProcess> {
     const [rpc, gossip, metrics] = (await freePorts(3)) as [number, number, number];
-    return new NodeProcess(home, { rpc, gossip, metrics, ...ports }, flags);
+    const all = { rpc, gossip, metrics, ...ports };
+    return new NodeProcess(home, all, [...portFlags(all), ...flags]);
   }
 
   /** The same node with additional flags for its next start. */
   with(...flags: readonly string[]): NodeProcess {
-    const node = new NodeProcess(this.home, this.ports, [...this.#flags, ...flags]);
+    return this.withOnly(...this.#flags, ...flags);
+  }
+
+  /** The same node with no other flags, not even for its ports. A managed node remembers those. */
+  withOnly(...flags: readonly string[]): NodeProcess {
+    const node = new NodeProcess(this.home, this.ports, flags);
     node.program = this.program;
     return node;
   }
@@ -157,11 +163,8 @@ export class NodeProcess {
   }
 
   spawn(): ChildProcess {
-    const { rpc, gossip, metrics } = this.ports;
-    const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
-    const flags = [...ports, '--metrics-port', `${metrics}`, ...this.#flags];
     const [command = '', ...words] = [...this.prefix, process.execPath, ...nodeFlags, this.program];
-    const child = spawn(command, [...words, 'serve', ...lastOfEach(flags)], {
+    const child = spawn(command, [...words, 'serve', ...lastOfEach(this.#flags)], {
       env: baseEnv({ HOME: this.home }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -221,6 +224,17 @@ export class NodeProcess {
   #keep(chunk: Buffer): void {
     this.#log = (this.#log + chunk.toString()).slice(-1_000_000);
   }
+}
+
+export function portFlags({ rpc, gossip, metrics }: NodePorts): string[] {
+  return [
+    '--rpc-port',
+    `${rpc}`,
+    '--bind-addr',
+    `127.0.0.1:${gossip}`,
+    '--metrics-port',
+    `${metrics}`,
+  ];
 }
 
 /** Keeps only the last occurrence of each flag, since mokv rejects duplicates. */
