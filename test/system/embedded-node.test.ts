@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -170,6 +170,19 @@ describe('serve --repl', () => {
     await background.end('SIGKILL');
     await untilExited(nodes);
     expect(await log()).toMatch(/the parent process has exited.*\n(.*\n)*.*"msg":"stopped"/);
+  });
+
+  it('rotates its log while the node runs', async () => {
+    background = new CommandProcess(['serve', '--repl', ...ports], env);
+    background.child.stdin.write('wait --ready; set a 1\n');
+    await background.printed('OK rev');
+    const path = join(home, '.mokv/data/mokv.log');
+    await expect.poll(log).toContain('"msg":"starting"');
+    await truncate(path, 10 * 1024 * 1024);
+    background.child.stdin.end();
+    expect(await background.end()).toMatchObject({ code: 0 });
+    expect(await readFile(`${path}.1`, 'utf8')).toContain('"msg":"starting"');
+    expect(await log()).toMatch(/^(\{.*\}\n)*\{.*"msg":"stopped"\}\n$/);
   });
 
   it("connects as the node's root, unless a variable names other credentials", async () => {

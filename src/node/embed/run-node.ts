@@ -7,6 +7,7 @@ import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { configurationTexts } from '../config/effective-config.ts';
 import { type LoadedConfig, loadConfig } from '../config/load-config.ts';
+import { LineFile } from '../observability/line-file.ts';
 import { createLogger } from '../observability/logger.ts';
 import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -62,8 +63,11 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const { config } = loaded;
   const { logger: target, logFileDescriptor: fileDescriptor = 2 } = options;
   const reserve = new DiskReserve();
-  const file = { fileDescriptor, isTerminal: false, reserve };
-  const logger = createLogger(config, target === undefined ? file : createLineReceiver(target));
+  const destination = { file: new LineFile(fileDescriptor, reserve), isTerminal: false };
+  const logger = createLogger(
+    config,
+    target === undefined ? destination : createLineReceiver(target),
+  );
   shutdown.add(() => logger.close());
   for (const key of ignoredKeys(flags)) {
     logger.log.warn({ key }, 'ignoring a key of config that is no flag of mokv serve');

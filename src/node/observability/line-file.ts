@@ -1,5 +1,5 @@
 import { close, constants, fstat, open, type Stats, write } from 'node:fs';
-import { open as openHandle, stat } from 'node:fs/promises';
+import { open as openHandle, rename, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
@@ -30,21 +30,32 @@ interface OpenFile {
   readonly state: Stats;
 }
 
+interface LineFileOptions {
+  /** Once the file reaches this size, it replaces `PATH.1` and a new file is started. By default, it is never rotated. */
+  readonly rotateBytes?: number;
+}
+
 /** The file or stream that lines are appended to. */
 export class LineFile {
   readonly #destination: string | number;
   readonly #reserve: Pick<DiskReserve, 'check'>;
+  readonly #rotateBytes: number;
   #file: OpenFile | undefined;
 
   /** `destination` is a path, or a file descriptor that stays open. */
-  constructor(destination: string | number, reserve: Pick<DiskReserve, 'check'>) {
+  constructor(
+    destination: string | number,
+    reserve: Pick<DiskReserve, 'check'>,
+    { rotateBytes = Number.POSITIVE_INFINITY }: LineFileOptions = {},
+  ) {
     this.#destination = destination;
+    this.#rotateBytes = rotateBytes;
     this.#reserve = reserve;
   }
 
   /**
-   * Opens the file, or reopens it if it was renamed or removed (e.g. by logrotate). Resolves with whether a file was
-   * opened, and rejects with the raw system error.
+   * Opens the file, or reopens it if it is full or was renamed or removed (e.g. by logrotate). Resolves with whether a
+   * file was opened, and rejects with the raw system error.
    */
   async ensureOpen(): Promise<boolean> {
     const destination = this.#destination;
@@ -56,7 +67,10 @@ export class LineFile {
       return false;
     }
     const before = this.#file;
-    if (before !== undefined && (await isSameFile(destination, before.state))) return false;
+    const found = await stat(destination).catch(() => undefined);
+    if (found?.isFile() && found.size >= this.#rotateBytes)
+      await rename(destination, `${destination}.1`);
+    else if (before !== undefined && isSameFile(found, before.state)) return false;
     const fd = await openFile(destination, flags, privateMode);
     const state = await statDescriptor(fd);
     this.#file = { fd, state };
@@ -102,8 +116,7 @@ export class LineFile {
   }
 }
 
-async function isSameFile(path: string, { dev, ino }: Stats): Promise<boolean> {
-  const found = await stat(path).catch(() => undefined);
+function isSameFile(found: Stats | undefined, { dev, ino }: Stats): boolean {
   return found?.dev === dev && found.ino === ino;
 }
 

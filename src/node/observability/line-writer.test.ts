@@ -4,6 +4,7 @@ import {
   mkdir,
   mkdtemp,
   open,
+  readdir,
   readFile,
   rename,
   rm,
@@ -24,9 +25,9 @@ let file: string;
 let told: string[];
 let writer: LineWriter;
 
-const writerTo = (place: string | number): LineWriter =>
+const writerTo = (place: string | number, options = {}): LineWriter =>
   new LineWriter({
-    file: new LineFile(place, new DiskReserve()),
+    file: new LineFile(place, new DiskReserve(), options),
     onThread: (work) => work(),
     lostLine: (count) => `lost ${count}\n`,
     onLost: () => undefined,
@@ -74,6 +75,36 @@ it('reopens a renamed file, and writes from the start of a truncated one', async
   await written(file, 'c\n');
   expect(await readFile(`${file}.1`, 'utf8')).toBe('a\n');
   expect(told).toEqual([]);
+});
+
+it('rotates a full file between lines, and keeps one private predecessor', async () => {
+  await writeFile(file, 'from an earlier run\n');
+  writer = writerTo(file, { rotateBytes: 4 });
+  const append = async (line: string): Promise<string[]> => {
+    writer.write(line);
+    await until(
+      'the write',
+      async () => (await readFile(file, 'utf8').catch(() => '')).endsWith(line) || undefined,
+    );
+    return Promise.all([`${file}.1`, file].map((path) => readFile(path, 'utf8')));
+  };
+  expect(await append('a\n')).toEqual(['from an earlier run\n', 'a\n']);
+  expect(await append('bbb\n')).toEqual(['from an earlier run\n', 'a\nbbb\n']);
+  expect(await append('c\n')).toEqual(['a\nbbb\n', 'c\n']);
+  expect(await readdir(directory)).toEqual(['audit.log', 'audit.log.1']);
+  expect((await stat(`${file}.1`)).mode & 0o777).toBe(0o600);
+  expect(told).toEqual([]);
+});
+
+it('reports a file that cannot be rotated instead of growing it, and then recovers', async () => {
+  await writeFile(file, 'full\n');
+  await mkdir(`${file}.1`);
+  writer = writerTo(file, { rotateBytes: 4 });
+  writer.write('a\n');
+  expect(await until('the alarm', () => told[0])).toBe('EISDIR');
+  await rm(`${file}.1`, { recursive: true });
+  await written(file, 'a\n');
+  expect(await readFile(`${file}.1`, 'utf8')).toBe('full\n');
 });
 
 it('reports a missing directory once, and flushes when it reappears', async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { it, type TestContext } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { DiskReserve } from '../storage/disk-reserve.ts';
+import { LineFile } from './line-file.ts';
 import { createLogger } from './logger.ts';
 
 /** Creates a logger whose file shares a full disk with the data directory. */
@@ -16,7 +17,7 @@ async function loggerWithoutRoom({ onTestFinished }: TestContext) {
   await reserve.enableFor(directory);
   reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
   const config = { logLevel: 'info', logFormat: 'json', nodeName: 'n1' } as const;
-  const logger = createLogger(config, { fileDescriptor: file.fd, isTerminal: false, reserve });
+  const logger = createLogger(config, { file: new LineFile(file.fd, reserve), isTerminal: false });
   logger.log.info({}, 'first');
   await until('a failure', () => logger.failure);
   const messages = async () =>

@@ -4,8 +4,7 @@ import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { onLogThread } from '../runtime/spare-threads.ts';
-import type { DiskReserve } from '../storage/disk-reserve.ts';
-import { LineFile } from './line-file.ts';
+import type { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 
 const limits = {
@@ -35,11 +34,9 @@ export interface NodeLogger {
 
 type LoggerConfig = Pick<NodeConfig, 'logLevel' | 'logFormat' | 'nodeName'>;
 
-/** The file descriptor that lines are written to. */
 export interface LogDestination {
-  readonly fileDescriptor: number;
+  readonly file: LineFile;
   readonly isTerminal: boolean;
-  readonly reserve: DiskReserve;
 }
 
 /** Callback that receives each JSON log line, as an alternative to a file. */
@@ -99,7 +96,7 @@ export function createLogger(
 
 function openWriter(
   { logFormat, nodeName }: LoggerConfig,
-  { fileDescriptor, isTerminal, reserve }: LogDestination,
+  { file, isTerminal }: LogDestination,
   onLost: () => void,
 ): { readonly write: LineReceiver; readonly writer?: LineWriter } {
   const isText = logFormat === 'text' || (logFormat === 'auto' && isTerminal);
@@ -113,7 +110,7 @@ function openWriter(
     return format(`${JSON.stringify(line)}\n`);
   };
   const writer = new LineWriter({
-    file: new LineFile(fileDescriptor, reserve),
+    file,
     onThread: onLogThread,
     onLost,
     lostLine: (lines) => warning({ lines }, 'log lines were dropped'),

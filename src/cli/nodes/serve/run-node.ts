@@ -1,4 +1,3 @@
-import { openSync } from 'node:fs';
 import { close, url } from 'node:inspector';
 import { basename, dirname } from 'node:path';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
@@ -6,11 +5,8 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
 import { refreshMemberFiles } from '../../../node/joining/refresh-files.ts';
 import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
-import {
-  createLogger,
-  type LogDestination,
-  type NodeLogger,
-} from '../../../node/observability/logger.ts';
+import { LineFile } from '../../../node/observability/line-file.ts';
+import { createLogger, type NodeLogger } from '../../../node/observability/logger.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
@@ -21,7 +17,7 @@ import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { race } from '../../../shared/async/abort.ts';
 import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { toFileError } from '../../../shared/files/file-error.ts';
+import { rethrowFileError } from '../../../shared/files/file-error.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { wantsJson } from '../../arguments/argv.ts';
@@ -36,6 +32,8 @@ import { SystemdNotifier } from './systemd.ts';
 const limits = {
   /** How long a startup step may continue after a stop signal. */
   stepMs: 3000,
+  /** Size at which the log file is rotated. One rotated file is kept. */
+  logFileBytes: 10 * 1024 * 1024,
 } as const;
 
 /** LevelDB has no option for file modes, so this umask keeps its files private. */
@@ -68,9 +66,9 @@ export async function runNode(
   const reserve = new DiskReserve();
   const destination =
     logFile === undefined
-      ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
-      : await openLogFile(logFile);
-  const logger = createLogger(config, { ...destination, reserve });
+      ? { file: new LineFile(stderr, reserve), isTerminal: context.stderr.isTTY === true }
+      : { file: await openLogFile(logFile, reserve), isTerminal: false };
+  const logger = createLogger(config, destination);
   let lastText = '';
   try {
     await runUntilStopped(context, loaded, { ...options, config, logger, reserve });
@@ -193,13 +191,11 @@ function withoutStreams(config: NodeConfig): NodeConfig {
   return { ...config, audit: { ...audit, file: auditFileIn(dataDir) } };
 }
 
-async function openLogFile(path: string): Promise<Omit<LogDestination, 'reserve'>> {
+async function openLogFile(path: string, reserve: DiskReserve): Promise<LineFile> {
   await makePrivateDirectory(dirname(path));
-  try {
-    return { fileDescriptor: openSync(path, 'a', 0o600), isTerminal: false };
-  } catch (error) {
-    throw toFileError(error, 'write', path);
-  }
+  const file = new LineFile(path, reserve, { rotateBytes: limits.logFileBytes });
+  await file.ensureOpen().catch(rethrowFileError('write', path));
+  return file;
 }
 
 /**
