@@ -1,6 +1,7 @@
 import {
   closeSync,
   fstatSync,
+  futimesSync,
   mkdirSync,
   openSync,
   readFileSync,
@@ -12,6 +13,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
+import { pruneCodeCache } from './prune-code-cache.ts';
 
 const limits = {
   /**
@@ -19,6 +21,8 @@ const limits = {
    * may be killed.
    */
   saveAfterMs: 200,
+  /** A file's modification time records its last use. It is updated only this often, so that most runs write nothing. */
+  touchAfterMs: 24 * 60 * 60 * 1000,
   checksumBytes: 4,
   /** Length of the header in V8's cached data, which identifies the V8 version and flags. */
   engineBytes: 16,
@@ -48,8 +52,9 @@ export class CodeCache {
   }
 
   compile(code: Buffer, filename: string): Script {
-    const file = join(this.#directory, basename(filename));
     const sourceChecksum = crc32(code);
+    // Include the checksum, so that mokv versions with a script of the same name don't overwrite each other's bytecode.
+    const file = join(this.#directory, `${sourceChecksum.toString(16)}-${basename(filename)}`);
     const cachedData = readIntact(file, sourceChecksum);
     const script = new Script(code.toString(), { filename, ...(cachedData && { cachedData }) });
     this.#compiled.push({ script, file, sourceChecksum });
@@ -60,7 +65,7 @@ export class CodeCache {
     return script;
   }
 
-  /** Writes the cache. Never throws, because a missing cache only slows down startup. */
+  /** Prunes and writes the cache after a miss. Never throws, because a missing cache only slows down startup. */
   save(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -70,6 +75,8 @@ export class CodeCache {
     const tempFile = join(this.#directory, `${process.pid}.tmp`);
     try {
       if (isInForeignHome(this.#directory)) return;
+      // Prune first, to make room on a full disk.
+      pruneCodeCache(dirname(this.#directory));
       mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
       for (const { script, file, sourceChecksum } of this.#compiled) {
         const bytecode = script.createCachedData();
@@ -114,12 +121,23 @@ function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
 function readTrustedFile(file: string): Buffer {
   const descriptor = openSync(file, 'r');
   try {
-    const { uid, mode } = fstatSync(descriptor);
+    const { uid, mode, mtimeMs } = fstatSync(descriptor);
     const isOwn =
       process.getuid === undefined || (uid === process.getuid() && (mode & 0o022) === 0);
-    return isOwn ? readFileSync(descriptor) : Buffer.alloc(0);
+    if (!isOwn) return Buffer.alloc(0);
+    if (Date.now() - mtimeMs > limits.touchAfterMs) markUsed(descriptor);
+    return readFileSync(descriptor);
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Protects a file from pruning. Access times would not work: mounts can disable them, and backups update them. */
+function markUsed(descriptor: number): void {
+  try {
+    futimesSync(descriptor, new Date(), new Date());
+  } catch {
+    // A cache on a read-only file system is still usable.
   }
 }
 
