@@ -11,6 +11,7 @@ const copies = {
   'lib/sysusers.d/mokv.conf': 'deploy/systemd/sysusers.conf',
   'lib/tmpfiles.d/mokv.conf': 'deploy/systemd/tmpfiles.conf',
   'share/mokv/mokv.yaml': 'deploy/systemd/mokv.yaml',
+  'share/mokv/logrotate.conf': 'deploy/logrotate/mokv.conf',
   'share/mokv/prometheus-rules.yaml': 'deploy/prometheus/rules.yaml',
   'share/mokv/grafana-dashboard.json': 'deploy/grafana/mokv.json',
   'share/doc/mokv/copyright': 'LICENSE',
