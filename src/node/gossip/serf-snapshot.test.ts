@@ -1,4 +1,4 @@
-import { appendFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -155,7 +155,9 @@ describe('openSerfSnapshot', () => {
       { length: 12_000 },
       (_, ltime) => ({ type: 'clock', ltime }) as const,
     );
+    await writeFile(`${path}.tmp`, 'left by a crash during an earlier rewrite');
     await write(clocks);
+    expect(await readdir(directory)).toEqual(['gossip.snapshot']);
     expect(await readFile(path, 'utf8')).toBe(
       'alive: a 10.0.0.1:7946\nclock: 11999\nevent-clock: 0\nquery-clock: 0\n# incarnation: 2\n',
     );

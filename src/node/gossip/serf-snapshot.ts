@@ -121,7 +121,7 @@ export class SerfSnapshot {
     await this.#file?.close();
     this.#file = undefined;
     const text = this.#state.records().map(formatRecord).join('');
-    await replaceFiles({ path: this.#options.path, content: text });
+    await replaceFiles({ path: this.#options.path, content: text, suffix: '.tmp' });
     this.#fileBytes = Buffer.byteLength(text);
   }
 }
