@@ -76,6 +76,9 @@ it('a manually restarted node keeps its data after all other nodes exit', async 
     await until('n1', async () => (await mokv(['status'], { env: first })).code === 0 || undefined);
     process.kill(pids[1] ?? 0, 'SIGKILL');
     await until('the end', () => dev.stderr().includes('keeping its data in') || undefined);
+    expect(
+      await mokv(['dev', '--repl', '--nodes=1'], { env: { HOME: home, TMPDIR: home } }),
+    ).toMatchObject({ code: 0 });
     expect(existsSync(dev.directory)).toBe(true);
   } finally {
     await ended(byHand, 'SIGKILL');

@@ -293,10 +293,13 @@ describe('with mokv dev running', () => {
     expect(existsSync(join(home, '.mokv'))).toBe(false);
   });
 
-  it('its nodes stop after kill -9', async () => {
+  it('its nodes stop after kill -9, and the next run deletes their data', async () => {
     const nodes = await childrenOf(dev.child.pid);
     expect(nodes).toHaveLength(1);
     await dev.end('SIGKILL');
     await untilExited(nodes);
+    expect(await leftovers()).toHaveLength(1);
+    expect(await mokv(['dev', '--repl', '--nodes=1'], { env })).toMatchObject({ code: 0 });
+    expect(await leftovers()).toEqual([]);
   });
 });

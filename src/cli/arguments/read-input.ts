@@ -1,6 +1,5 @@
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -8,6 +7,7 @@ import { TextDecoder } from 'node:util';
 import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
+import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
 import {
   decodeLines,
   decodeText,
@@ -277,7 +277,7 @@ export async function withSpooledStdin<Result>(
       hint: 'specify a file, or pipe one to stdin',
     });
   }
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-stdin-'));
+  const directory = await createTemporaryDirectory('mokv-stdin-');
   const path = join(directory, 'data');
   try {
     const file = createWriteStream(path, { mode: 0o600 });

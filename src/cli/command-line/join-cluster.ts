@@ -1,13 +1,12 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
 import {
   defaultGossipPort,
   formatHostPort,
@@ -54,7 +53,7 @@ export async function joinCluster(
   const isScript = address !== true && !run.stderr.isTTY;
   const defaultMs = isScript ? limits.scriptWaitMs : limits.waitMs;
   const limitMs = timeoutSource === 'default' ? defaultMs : timeout;
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-repl-'));
+  const directory = await createTemporaryDirectory('mokv-repl-');
   try {
     const seed = await reachSeed(run, members, limitMs);
     const flags = await joiningNodeFlags(directory, seed, connection);

@@ -1,11 +1,13 @@
 import { rmSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { writeNewFile } from '../../pki/private-file.ts';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
+import {
+  createTemporaryDirectory,
+  keepTemporaryDirectory,
+} from '../../shared/files/temporary-directory.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
@@ -138,18 +140,20 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     await withStatusLine(run, 'stopping the nodes', () => children.close());
     // Keep the data if a node that the user restarted manually is still using it.
     if (!workspace.isTemporary || !(await isAnyListening(ready))) removeIfTemporary(workspace);
-    else
+    else {
+      await keepTemporaryDirectory(workspace.directory);
       await write(
         run.stderr,
         `a node is still running; keeping its data in ${workspace.directory}\n`,
       );
+    }
     process.off('exit', cleanUpOnExit);
   }
 }
 
 async function createWorkspace({ keep }: OptionsOf<typeof flags>): Promise<Workspace> {
   if (keep !== undefined) return { directory: resolve(keep), isTemporary: false };
-  return { directory: await mkdtemp(join(tmpdir(), 'mokv-dev-')), isTemporary: true };
+  return { directory: await createTemporaryDirectory('mokv-dev-'), isTemporary: true };
 }
 
 function removeIfTemporary({ directory, isTemporary }: Workspace): void {

@@ -1,10 +1,10 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { createIdentitySet } from '../../pki/identity-set.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
+import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
 import { parsePort } from '../../shared/net/host-port.ts';
 import { freePorts } from '../../shared/net/listen.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -52,7 +52,7 @@ export async function runSingleNode(
 }
 
 async function temporaryDirectory(shutdown: Shutdown): Promise<string> {
-  const path = await mkdtemp(join(tmpdir(), 'mokv-'));
+  const path = await createTemporaryDirectory('mokv-');
   shutdown.add(() => rm(path, { recursive: true, force: true }));
   await mkdir(join(path, '.mokv'));
   return path;
