@@ -11,6 +11,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -51,6 +52,27 @@ async function deliver(names: string[], { text = 'new', mode, validate }: Delive
   const templates = names.map((name) => ({ render: async () => text, target: at(name) }));
   await replaceFiles(await renderFiles(templates, [], mode), async (paths) => validate?.(paths));
 }
+
+it('removes the copies that killed processes left over a day ago, and nothing else', async () => {
+  const abandoned = ['.mokv-Ab12Cd.out', '.mokv-Ef34Gh/draft'];
+  const foreign = [
+    '.mokv-Ab12Cd.other',
+    '.mokv-backup/draft',
+    '.mokv-backup/notes',
+    '.mokv-config',
+  ];
+  for (const name of [...abandoned, ...foreign]) {
+    mkdirSync(dirname(at(name)), { recursive: true });
+    save(name);
+  }
+  const past = new Date(Date.now() - 25 * 60 * 60 * 1000);
+  for (const name of readdirSync(home)) utimesSync(at(name), past, past);
+  save('.mokv-Recent.out');
+  await deliver(['out']);
+  expect(readdirSync(home, { recursive: true }).sort()).toEqual(
+    [...foreign, '.mokv-backup', '.mokv-Recent.out', 'out'].sort(),
+  );
+});
 
 describe('links', () => {
   it('creates the target of a dangling chain, relative to the real directory of each link', async () => {

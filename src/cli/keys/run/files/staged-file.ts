@@ -17,6 +17,7 @@ import { errnoCodeOf, toFileError } from '../../../../shared/files/file-error.ts
 import { privateMode } from '../../../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../../../shared/files/small-file.ts';
 import { wrapError } from '../../../errors.ts';
+import { draftName, removeAbandonedCopies, workspacePrefix } from './abandoned-copies.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const stickyBit = 0o1000;
@@ -100,10 +101,11 @@ async function stageInTempDir(file: OutputFile): Promise<StagedFile> {
 }
 
 async function writeCopy(file: OutputFile, directory: string): Promise<StagedFile> {
+  await removeAbandonedCopies(directory, basename(file.path));
   // Prepare the file in a private directory. Its permissions are set in several steps, and another user who opened it
   // between those steps could read the content later.
-  const workspace = await mkdtemp(`${directory}/.mokv-`);
-  const draft = `${workspace}/draft`;
+  const workspace = await mkdtemp(`${directory}/${workspacePrefix}`);
+  const draft = `${workspace}/${draftName}`;
   const path = `${workspace}.${basename(file.path)}`;
   try {
     // Fix the directory's mode if a umask such as 177 removed the owner's write or search permission.
