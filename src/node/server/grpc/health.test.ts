@@ -119,6 +119,7 @@ describe('mokv.v1.Cluster', () => {
     expect(rssBytes).toBeGreaterThan(0);
     expect(rest).toEqual({
       nodeId: 'n1',
+      nodeVersion: process.version,
       clusterVersionMax: clusterVersions.current,
       gossipKeys: { fingerprints: ['0123456789abcdef'] },
       auditFailure: '',
