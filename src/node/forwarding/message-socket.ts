@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { messageOf } from '../../shared/errors.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
+import { unshared } from '../../shared/keys/byte-string.ts';
 import { FrameReader, framedParts } from '../server/grpc/message-frames.ts';
 
 /**
@@ -18,7 +19,7 @@ export class MessageSocket {
     this.#frames = new FrameReader(receivedBytesMax);
     socket.on('data', (chunk: Buffer) => {
       try {
-        this.#frames.push(chunk);
+        this.#frames.push(unshared(chunk));
         for (let frame = this.#frames.take(); frame !== undefined; frame = this.#frames.take()) {
           receive(frame.bytes);
         }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { unshared } from '../../shared/keys/byte-string.ts';
 import { ServerConnection } from './connection.ts';
 import type { RequestFields } from './request-fields.ts';
 import type { ServerStream } from './server-stream.ts';
@@ -69,7 +70,8 @@ export class Http2Socket {
         setImmediate(flush, this);
       },
     });
-    socket.on('data', (chunk: Buffer) => {
+    socket.on('data', (received: Buffer) => {
+      const chunk = unshared(received);
       if (scheduler.mayStep()) this.#receive(chunk);
       else this.#receiveLater(chunk, scheduler);
     });

@@ -40,7 +40,7 @@ describe('ByteQueue', () => {
 
   it('returns a whole chunk without copying it', () => {
     const queue = new ByteQueue();
-    const chunk = Buffer.from('whole');
+    const chunk = Buffer.alloc(5, 'whole');
     queue.push(chunk);
     expect(queue.take(5)).toBe(chunk);
     queue.push(Buffer.from('other'));

@@ -1,4 +1,4 @@
-import { bufferOf } from '../../shared/keys/byte-string.ts';
+import { bufferOf, unshared } from '../../shared/keys/byte-string.ts';
 
 const limits = {
   capacityMin: 4096,
@@ -8,7 +8,7 @@ const limits = {
 
 /**
  * A byte queue backed by one buffer. Copying is amortized O(1) per byte, regardless of chunk size. A chunk that is
- * consumed whole is never copied.
+ * consumed whole bypasses the buffer.
  */
 export class ByteQueue {
   /**
@@ -39,15 +39,12 @@ export class ByteQueue {
     return this.#chunk ?? this.#memory.subarray(this.#start, this.#end);
   }
 
-  /**
-   * Removes the first `count` bytes and returns them in a buffer of their own. If they are exactly
-   * one chunk, that chunk is returned.
-   */
+  /** Removes the first `count` bytes and returns them in a buffer of their own. */
   take(count: number): Buffer {
     const chunk = this.#chunk;
     if (chunk?.length === count) {
       this.#chunk = undefined;
-      return chunk;
+      return unshared(chunk);
     }
     this.#store();
     const taken = Buffer.allocUnsafeSlow(count);

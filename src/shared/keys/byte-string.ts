@@ -23,6 +23,17 @@ export function bufferOf(bytes: Uint8Array): Buffer {
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
+/**
+ * Returns the bytes in memory of their own, copying them if they are part of a larger buffer. Some Node versions read all TLS sockets into shared 64 KiB buffers,
+ * so a small message that is kept, such as a log entry or a watch's key, would keep a whole buffer alive.
+ */
+export function unshared(chunk: Buffer): Buffer {
+  if (chunk.length === chunk.buffer.byteLength) return chunk;
+  const copy = Buffer.allocUnsafeSlow(chunk.length);
+  copy.set(chunk);
+  return copy;
+}
+
 export function byteStringOfText(text: string): ByteString {
   if (isShortAscii(text)) return text as ByteString;
   const bytes = Buffer.from(text, 'utf8');

@@ -1,7 +1,7 @@
 import { gunzip, inflate } from 'node:zlib';
 import { encodeMessageFrame, prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { bufferOf } from '../../../shared/keys/byte-string.ts';
+import { bufferOf, unshared } from '../../../shared/keys/byte-string.ts';
 
 export const limits = {
   /** Maximum gRPC message size, both before and after decompression. Fits a 4 MiB batch plus framing. */
@@ -51,13 +51,6 @@ export function framedParts(parts: MessageParts): Buffer[] {
     at += part.length;
   }
   return [first];
-}
-
-/** Copies the bytes into a new, unpooled buffer. */
-export function copyOf(bytes: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(bytes.length);
-  bytes.copy(copy);
-  return copy;
 }
 
 /** A received message, possibly still compressed. */
@@ -140,7 +133,7 @@ export class FrameReader {
   /** Releases a mostly unused buffer by copying out the remaining bytes. */
   shrink(): void {
     if (this.isEmpty || this.#bytes.buffer.byteLength <= 2 * this.bufferedBytes) return;
-    const held = copyOf(this.#bytes.subarray(this.#start, this.#end));
+    const held = unshared(this.#bytes.subarray(this.#start, this.#end));
     this.clear();
     this.push(held);
   }

@@ -1,11 +1,12 @@
 import { prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { unshared } from '../../../shared/keys/byte-string.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
 import { type ConnectionMemory, sizes, stalledRequestError } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
-import { copyOf, decompressMessage, type Frame, FrameReader } from './message-frames.ts';
+import { decompressMessage, type Frame, FrameReader } from './message-frames.ts';
 
 /** Approximate memory overhead per buffered chunk. */
 const chunkOverheadBytes = 128;
@@ -67,7 +68,7 @@ export class RequestReader implements StreamReader, Transfer {
     if (isEarly || this.#early !== undefined) {
       this.#early ??= [];
       // Copy, because a slice would pin the socket's entire read buffer.
-      this.#early.push(copyOf(bytes));
+      this.#early.push(unshared(bytes));
       this.#earlyBytes += bytes.length + chunkOverheadBytes;
     } else this.#frames.push(bytes);
     this.#advance();
