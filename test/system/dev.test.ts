@@ -85,6 +85,16 @@ it('a manually restarted node keeps its data after all other nodes exit', async 
   }
 });
 
+it('the data of a node that the user was told to restart survives a killed dev', async () => {
+  const dev = await start(['--nodes', '2']);
+  const pid = Number(/\(pid (\d+)\)/.exec(dev.stderr())?.[1] ?? expect.unreachable());
+  process.kill(pid, 'SIGKILL');
+  await until('the hint', () => dev.stderr().includes('start it again with') || undefined);
+  await dev.end('SIGKILL');
+  const next = await mokv(['dev', '--repl', '--nodes=1'], { env: { HOME: home, TMPDIR: home } });
+  expect([next.code, existsSync(dev.directory)]).toEqual([0, true]);
+});
+
 it('closing the terminal stops all nodes', async () => {
   const dev = await start(['--nodes', '1']);
   const [, pid] = /\(pid (\d+)\)/.exec(dev.stderr()) ?? [];
@@ -206,7 +216,7 @@ function spawnDev(flags: readonly string[]): ChildProcessWithoutNullStreams {
 }
 
 async function ended(child: ChildProcess, signal: NodeJS.Signals): Promise<number | null> {
-  if (child.exitCode !== null) return child.exitCode;
+  if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
   const closed = once(child, 'close');
   child.kill(signal);
   const [code] = (await closed) as [number | null];

@@ -134,7 +134,7 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     const cluster = { workspace, nodes, processes, isDiscoverable };
     if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
     await printCluster(run, cluster);
-    await monitorNodes(run, directory, processes);
+    await monitorNodes(run, workspace, processes);
   } finally {
     unregisterCluster(run);
     await withStatusLine(run, 'stopping the nodes', () => children.close());
@@ -223,13 +223,15 @@ async function runForeground(
 /** Reports each node that exits. Rejects when all have exited. */
 async function monitorNodes(
   context: CommandContext,
-  directory: string,
+  { directory, isTemporary }: Workspace,
   processes: DevNodes['processes'],
 ): Promise<void> {
   const { signal, stderr } = context;
   const reports = [...processes].map(async ([name, child]) => {
     const { description } = await child.exited;
     if (signal.aborted) return;
+    // A node that the user restarts outlives this process, even if this process is killed.
+    if (isTemporary) await keepTemporaryDirectory(directory);
     const again = `${programOf(context)} serve --config-file ${shellWord(configFileOf(directory, name))}`;
     await write(stderr, `${name} ${description}; start it again with: ${again}\n`);
   });
