@@ -149,6 +149,15 @@ describe('openSerfSnapshot', () => {
     );
   });
 
+  it('keeps only the members that were seen last', async () => {
+    const gone = Array.from({ length: 300 }, (_, count) => alive(`gone-${count}`, 2));
+    await write([alive('kept', 1), ...gone.slice(0, 200), alive('kept', 1), ...gone.slice(200)]);
+    const { restored, snapshot } = await open();
+    await snapshot.close();
+    expect(restored.previous).toHaveLength(256);
+    expect(restored.previous).toContainEqual(at('kept', 1));
+  });
+
   it('rewrites a file that has grown, with only the lines that still matter', async () => {
     await write([alive('a', 1), { type: 'incarnation', incarnation: 2 }]);
     const clocks = Array.from(

@@ -4,7 +4,7 @@ import { isMissingFile, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode, replaceFiles } from '../../shared/files/replace-files.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
-import { Interval } from '../runtime/interval.ts';
+import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Endpoint } from './core/messages.ts';
 import type { RestoredGossip, SnapshotRecord } from './core/output.ts';
 import { formatEndpoint, parseIp } from './transport/ip-address.ts';
@@ -17,6 +17,11 @@ const limits = {
    */
   rewriteBytesMin: 128 * 1024,
   bytesPerMember: 128,
+  /**
+   * Only the members that were seen last are kept. A member that leaves while this node is down is never recorded as
+   * gone.
+   */
+  membersMax: 256,
   /** Larger files are rejected as invalid. */
   readBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -70,7 +75,10 @@ export class SerfSnapshot {
     this.#options = options;
     this.#state = state;
     this.#fileBytes = text === '' || text.endsWith('\n') ? Buffer.byteLength(text) : undefined;
-    this.#timer = new Interval(() => this.#flush(), limits.flushMs);
+    this.#timer = new Interval(
+      withoutOverlap(() => this.#flush()),
+      limits.flushMs,
+    );
     this.#timer.unref();
   }
 
@@ -85,14 +93,13 @@ export class SerfSnapshot {
   /** Flushes pending lines and closes the file. */
   async close(): Promise<void> {
     this.#timer.close();
-    this.#flush();
-    await this.#writing;
+    await this.#flush();
     await this.#file?.close();
   }
 
-  #flush(): void {
-    if (this.#buffered === '') return;
-    this.#writing = this.#writing.then(() => this.#write());
+  #flush(): Promise<void> {
+    if (this.#buffered !== '') this.#writing = this.#writing.then(() => this.#write());
+    return this.#writing;
   }
 
   async #write(): Promise<void> {
@@ -169,7 +176,10 @@ class SnapshotState {
   apply(record: SnapshotRecord): void {
     switch (record.type) {
       case 'alive':
+        this.#alive.delete(record.name);
         this.#alive.set(record.name, record.endpoint);
+        if (this.#alive.size > limits.membersMax)
+          this.#alive.delete(this.#alive.keys().next().value ?? '');
         return;
       case 'notAlive':
         this.#alive.delete(record.name);

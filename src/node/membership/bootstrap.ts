@@ -62,6 +62,8 @@ export function startBootstrap(options: BootstrapOptions): () => void {
   const timer = setInterval(() => {
     warnOnFoundersMismatch(options, warned);
     if (!canBootstrap(options)) {
+      // This node has joined an existing cluster instead.
+      if (replica.status().term > 0) clearInterval(timer);
       awaited = logMissing(options, awaited);
       waitedMs = 0;
       return;

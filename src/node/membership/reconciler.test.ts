@@ -259,6 +259,24 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual(['add n3', 'add n4']);
   });
 
+  it('forgets a node that has left the pool', async () => {
+    world = new World();
+    world.expelled.add('n2');
+    world.run('n1');
+    const tags = buildGossipTags(
+      { rpcAddress: 'n2:8400', joinToken: 'token', nonVoter: false },
+      [],
+    );
+    const warnings = () => world.log.lines.filter(({ message }) => message.includes('was removed'));
+    world.members.set('n2', tags);
+    await expect.poll(warnings).toHaveLength(1);
+    world.members.delete('n2');
+    world.run('n3', 'other');
+    await until('a later poll', () => world.changes.length > 0 || undefined);
+    world.members.set('n2', tags);
+    await expect.poll(warnings).toHaveLength(2);
+  });
+
   it('retries a failed step and logs why', async () => {
     world = new World();
     world.refusals = 1;

@@ -125,6 +125,7 @@ export class MembershipReconciler {
     const now = performance.now();
     this.#updateTags(members, status);
     this.#trackFailures(members, now);
+    this.#forgetDeparted(members, status, now);
     if (status.role !== 'leader') {
       this.#emptySince.clear();
       this.#leadingSince = undefined;
@@ -260,6 +261,19 @@ export class MembershipReconciler {
     }
     for (const name of this.#failedSince.keys()) {
       if (!failed.has(name)) this.#failedSince.delete(name);
+    }
+  }
+
+  /** Drops what is known about nodes that are neither in the gossip pool nor in the configuration. */
+  #forgetDeparted(members: readonly Member[], { configuration }: RaftStatus, now: number): void {
+    const hasDeparted = (id: string): boolean =>
+      !members.some(({ name }) => name === id) && !serverOf(configuration, id);
+    for (const byName of [this.#emptySince, this.#moves, this.#warned]) {
+      for (const id of byName.keys()) if (hasDeparted(id)) byName.delete(id);
+    }
+    // An invited node that has not started yet is in neither, so keep a backoff while its step is being retried.
+    for (const [id, { at }] of this.#retries) {
+      if (now > at + limits.retry.maxMs && hasDeparted(id)) this.#retries.delete(id);
     }
   }
 

@@ -10,7 +10,7 @@ import type { AuditLog } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, findTrustError } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
-import { Interval } from '../runtime/interval.ts';
+import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import { type Logger, rateLimitedWarning } from '../runtime/logger.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import { type FileReloader, reloadOnChange } from '../server/access/file-watcher.ts';
@@ -115,7 +115,10 @@ export class WatchedCertificate {
     await this.#load();
     this.#timers.push(
       new Interval(() => this.#poll(), limits.pollMs),
-      new Interval(() => this.#retry(), limits.retryMs),
+      new Interval(
+        withoutOverlap(() => this.#retry()),
+        limits.retryMs,
+      ),
     );
     for (const timer of this.#timers) timer.unref();
   }
@@ -193,9 +196,9 @@ export class WatchedCertificate {
     for (const listener of this.#listeners) listener();
   }
 
-  #retry(): void {
+  async #retry(): Promise<void> {
     // The failure has already been logged.
-    if (this.#loadError !== undefined) this.reload().catch(() => undefined);
+    if (this.#loadError !== undefined) await this.reload().catch(() => undefined);
   }
 
   #poll(): void {

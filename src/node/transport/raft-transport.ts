@@ -22,6 +22,8 @@ const limits = {
    * transfer.
    */
   incomingSnapshotsMax: 2,
+  /** Beyond this many known peers, those without a client are forgotten until they connect again. */
+  knownPeersMax: 64,
 } as const;
 
 export interface RaftTransportOptions
@@ -226,8 +228,17 @@ export class RaftTransport {
 
   async #dial(peer: Peer, signal: AbortSignal): Promise<Duplex> {
     const { socket, speaksMokv } = await dialPeer(peer, this.#options.security, signal);
-    this.#isMokvByPeer.set(peer.id, speaksMokv);
+    this.#rememberPeer(peer.id, speaksMokv);
     return socket;
+  }
+
+  #rememberPeer(id: ServerId, speaksMokv: boolean): void {
+    const known = this.#isMokvByPeer;
+    if (known.size >= limits.knownPeersMax && !known.has(id)) {
+      for (const other of known.keys())
+        if (!this.#clients.some((client) => client.id === other)) known.delete(other);
+    }
+    known.set(id, speaksMokv);
   }
 
   #serve(admitted: AdmittedConnection, tcp: Socket): void {
@@ -245,7 +256,7 @@ export class RaftTransport {
         return { rpcId: this.#lastRpcId, id, address };
       },
       onRequest: (request, from) => {
-        this.#isMokvByPeer.set(request.from, speaksMokv);
+        this.#rememberPeer(request.from, speaksMokv);
         this.#receive(speaksMokv ? request : withGoBatchLimit(request), (response) => {
           if (speaksMokv || !mayBlockPipeline(request, response)) from.answer(response);
           else if (!tcp.destroyed) {

@@ -33,7 +33,8 @@ export class StopPermits {
     this.observe(status, now);
     const permitMs = limits.permitMs + status.electionTimeoutMs;
     if (now - (this.#leadership?.since ?? now) < permitMs) return undefined;
-    return [...this.#grantedAt].filter(([, at]) => now - at < permitMs).map(([id]) => id);
+    for (const [id, at] of this.#grantedAt) if (now - at >= permitMs) this.#grantedAt.delete(id);
+    return [...this.#grantedAt.keys()];
   }
 
   request(id: ServerId, status: RaftStatus, now: number): Pick<StopVerdict, 'ok' | 'reason'> {
