@@ -27,8 +27,11 @@ const limits = {
   electionMs: 3000,
 } as const;
 
-/** Default channel options for reconnecting quickly after an outage. Applications can override them. */
-const reconnecting = {
+/** Default options for the connections to servers. Applications can override them. */
+const defaultOptions = {
+  // With channelz, grpc-js keeps the channel that `listServers` uses forever, along with its credentials.
+  'grpc.enable_channelz': 0,
+  // Reconnect quickly after an outage.
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 2000,
 };
@@ -87,7 +90,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     if (!endpoints.ok) return false;
     const addresses = endpoints.value.flatMap((endpoint) => endpoint.addresses);
     this.#seeds = addresses.flatMap((one) => ('host' in one ? formatHostPort(one) : []));
-    this.#connections.options = { ...reconnecting, ...options };
+    this.#connections.options = { ...defaultOptions, ...options };
     if (this.#connections.isEmpty) this.#connections.add(this.#seeds);
     return true;
   }
@@ -132,6 +135,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
       );
     };
     await Promise.all(reached.map(query));
+    for (const address of this.#unresponsive)
+      if (!reached.some((server) => server.address === address)) this.#unresponsive.delete(address);
     this.#publish();
     return this.#isLeaderReachable || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
   }

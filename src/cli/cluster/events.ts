@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { parseSince } from '../arguments/as-of-options.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -82,7 +83,16 @@ async function printEvents(run: Run<typeof flags>): Promise<void> {
     for (const event of selectEvents(past, options)) await printEvent(run, event);
     if (!options.follow) return;
     const lastEvents = new Map(answers.map(({ id, answer }) => [id, answer.at(-1)]));
-    await Promise.all(targets.map((one) => followNode(run, cluster, one, lastEvents.get(one.id))));
+    const following = new LinkedAbortController(run.signal);
+    const own = { ...run, signal: following.signal };
+    try {
+      await Promise.all(
+        targets.map((one) => followNode(own, cluster, one, lastEvents.get(one.id))),
+      );
+    } finally {
+      // Stop the other streams when one fails, because the REPL's client stays open.
+      following.abort();
+    }
   });
 }
 

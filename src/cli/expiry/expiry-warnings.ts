@@ -29,6 +29,10 @@ export class ExpiryWarnings {
     this.check();
   }
 
+  untrack(key: string): void {
+    this.#held.delete(key);
+  }
+
   /** Prints another warning about an outdated access file or context, under the same rules. */
   add(message: string, hint: string): void {
     this.#queued.push({ id: message, message, hint });

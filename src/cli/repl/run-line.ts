@@ -29,6 +29,8 @@ const limits = {
    */
   completionMs: 2000,
   connectMs: 2000,
+  /** Output that never ends its line, such as `watch -0`, is broken here. Fits the largest value. */
+  lineCharacters: 2 * 1024 * 1024,
 } as const;
 
 /** The dashboard's REPL session. It cannot switch clusters or take over the terminal. */
@@ -242,6 +244,7 @@ class LineStream extends Writable implements OutputStream {
     const lines = (this.#partialLine + this.#decoder.write(chunk)).split('\n');
     this.#partialLine = lines.pop() ?? '';
     for (const line of lines) this.#terminal()?.onLine(plain(expandTabs(line), this.#tone));
+    if (this.#partialLine.length > limits.lineCharacters) this.endLine();
     done();
   }
 }

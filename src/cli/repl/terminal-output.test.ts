@@ -16,3 +16,11 @@ it('tracks the last line across stdout and stderr', () => {
   expect(screen.lastLine).toBe('');
   expect(terminal.read().toString()).toBe(`one\ntwo three\rfour\n${' '.repeat(80)}\r`);
 });
+
+it('keeps only the end of a line that never ends', () => {
+  const terminal = new PassThrough().resume();
+  const screen = new TerminalOutput(terminal, terminal, new Chalk());
+  screen.stdout.write(`${'key\0'.repeat(10_000)}last`);
+  expect(screen.lastLine).toMatch(/^.{1,4096}$/s);
+  expect(screen.lastLine.endsWith('last')).toBe(true);
+});

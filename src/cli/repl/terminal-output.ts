@@ -7,6 +7,8 @@ import { paintLines } from '../output/styled-output.ts';
 const limits = {
   /** Buffered output beyond this size is flushed to the terminal instead of paged. */
   bufferedBytes: 256 * 1024 * 1024,
+  /** A prompt is much shorter. Output such as `watch -0` never ends its line. */
+  lastLineCharacters: 4096,
 } as const;
 
 /** The stdout and stderr for REPL commands. Tracks the unterminated last line and can buffer output for a pager. */
@@ -73,7 +75,8 @@ export class TerminalOutput {
   #trackLastLine(chunk: Buffer): Buffer {
     const text = chunk.toString();
     const at = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r'));
-    this.#lastLine = at < 0 ? this.#lastLine + text : text.slice(at + 1);
+    const line = at < 0 ? this.#lastLine + text : text.slice(at + 1);
+    this.#lastLine = line.slice(-limits.lastLineCharacters);
     return chunk;
   }
 }

@@ -19,3 +19,14 @@ it.each([
   happen(pool);
   await expect(opened).rejects.toMatchObject({ code });
 });
+
+it('forgets the oldest servers once it knows too many', async () => {
+  const pool = new ConnectionPool('insecure', undefined);
+  const call = { deadline: Date.now() + 30_000, signal: AbortSignal.abort() };
+  for (let last = 1; last <= 300; last += 1) {
+    const host = `127.0.${last >> 8}.${last & 255}`;
+    await expect(pool.open({ host, port: 1 }, call)).rejects.toThrow();
+  }
+  expect([pool.get('127.0.0.1:1'), pool.get('127.0.1.44:1')].map(Boolean)).toEqual([false, true]);
+  pool.close();
+});

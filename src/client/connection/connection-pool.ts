@@ -5,6 +5,11 @@ import { ClusterPin } from './cluster-pin.ts';
 import { Connection, type Wait } from './connection.ts';
 import type { ClientSecurity } from './credentials.ts';
 
+const limits = {
+  /** Server discovery normally closes old connections, but does not run for a client that only calls specific nodes. */
+  connectionsMax: 256,
+} as const;
+
 /** Holds one lazily created connection per server. */
 export class ConnectionPool {
   readonly pin: ClusterPin;
@@ -23,6 +28,8 @@ export class ConnectionPool {
   async open(endpoint: HostPort, call: CallLimits, wait?: Wait): Promise<Connection> {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
     const address = formatHostPort(endpoint);
+    if (!this.#connections.has(address) && this.#connections.size >= limits.connectionsMax)
+      this.keepOnly(new Set([...this.#connections.keys()].slice(-limits.connectionsMax / 2)));
     const connection =
       this.#connections.get(address) ??
       new Connection(endpoint, this.#security, this.pin, this.#isMonitoring);
