@@ -1,4 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../shared/async/within.ts';
+import { timerMsMax } from '../connection/call-limits.ts';
 import type { CallOptions } from '../kv-api.ts';
 
 /** Number of renewals per TTL period. */
@@ -14,12 +15,13 @@ export type KeepLease = (call: CallOptions) => Promise<number>;
 export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Promise<void> {
   let deadline: number | undefined;
   try {
-    for (;;) {
+    while (!signal.aborted) {
       const sentAt = Date.now();
       const ttlMs = await keep({ deadline, signal });
       deadline = sentAt + ttlMs;
       // Measure the interval from when the renewal was sent, because a renewal can take seconds on a slow disk.
-      await delay(Math.max(sentAt + ttlMs / renewalsPerTtl - Date.now(), 0), undefined, { signal });
+      const waitMs = Math.max(sentAt + ttlMs / renewalsPerTtl - Date.now(), 0);
+      await within(Math.min(waitMs, timerMsMax), signal);
     }
   } catch (error) {
     if (!signal.aborted) throw error;

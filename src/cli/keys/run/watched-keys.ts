@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import { followRange } from '../../../client/keys/follow-range.ts';
 import type { RestrictionListener, WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
@@ -61,7 +60,7 @@ export function invalidKeyError(
 
 /** Sleeps for `ms`, returning early if the signal aborts. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return delay(ms, undefined, { signal }).catch(() => undefined);
+  return within(ms, signal);
 }
 
 /**
