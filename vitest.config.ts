@@ -83,12 +83,12 @@ export default defineConfig({
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/system/**/*.test.ts', colocatedInteropTests]),
+      project('system', realProcesses, ['test/{system,leaks}/**/*.test.ts', colocatedInteropTests]),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
-        'test/node-20/*.test.ts',
+        'test/{node-20,leaks}/*.test.ts',
         'test/system/{certificates,expiry,invitations,repl-terminal,restore,revocation,top}.test.ts',
       ]),
     ],

@@ -172,7 +172,12 @@ async function initCertificates(home: string, program: string): Promise<void> {
   });
 }
 
-async function issuePeerCertificate(home: string, nodeId: string, program: string): Promise<void> {
+/** Issues or renews the certificate `NODE-peer.pem`. */
+export async function issuePeerCertificate(
+  home: string,
+  nodeId: string,
+  program = currentProgram,
+): Promise<void> {
   if (program !== currentProgram) return mustRun(home, ['cert', 'peer', nodeId], program);
   const directory = join(home, '.mokv');
   const issued = await issueIdentity(

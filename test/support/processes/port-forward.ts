@@ -35,9 +35,14 @@ export class PortForward {
     for (const socket of [...this.#sockets].slice(0, 2 * count)) socket.unpipe();
   }
 
+  /** Closes all open connections. */
+  drop(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
   close(): void {
     this.#server.close();
-    for (const socket of this.#sockets) socket.destroy();
+    this.drop();
   }
 
   #pass(inner: Socket): void {
@@ -49,7 +54,7 @@ export class PortForward {
       [outer, inner],
     ] as const) {
       this.#sockets.add(from);
-      from.pipe(to);
+      from.setNoDelay().pipe(to);
       from.on('error', () => to.destroy());
       from.once('close', () => {
         to.destroy();

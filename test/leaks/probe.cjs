@@ -1,0 +1,73 @@
+// Preloaded into a process under test. Answers each connection to the socket LEAK_PROBE with the process's usage after
+// garbage collection. Plain JavaScript, because it also runs on Node 20.
+const { EventEmitter, getEventListeners } = require('node:events');
+const { readdirSync } = require('node:fs');
+const { createServer } = require('node:net');
+const { dirname, join } = require('node:path');
+const { setTimeout: delay } = require('node:timers/promises');
+const v8 = require('node:v8');
+const { runInNewContext } = require('node:vm');
+
+const socketPath = process.env.LEAK_PROBE;
+// Don't probe child processes.
+delete process.env.NODE_OPTIONS;
+const allocatedBytes = require(join(dirname(socketPath), 'malloc-usage.node'));
+
+v8.setFlagsFromString('--expose-gc');
+const collectGarbage = runInNewContext('gc');
+// Compiling and discarding code changes the heap by more than a small leak does.
+v8.setFlagsFromString('--no-flush-bytecode');
+v8.setFlagsFromString('--max-optimized-bytecode-size=0');
+
+/** Every emitter and signal that has had a listener. */
+let sources = [];
+const isTracked = Symbol('isTracked');
+
+function track(prototype, method) {
+  const original = prototype[method];
+  prototype[method] = function (...words) {
+    if (this && !Object.hasOwn(this, isTracked) && Object.isExtensible(this)) {
+      Object.defineProperty(this, isTracked, { value: true });
+      sources.push(new WeakRef(this));
+    }
+    return original.apply(this, words);
+  };
+}
+for (const method of ['on', 'addListener', 'prependListener'])
+  track(EventEmitter.prototype, method);
+track(EventTarget.prototype, 'addEventListener');
+
+function countListeners() {
+  sources = sources.filter((source) => source.deref() !== undefined);
+  let count = 0;
+  for (const source of sources.map((one) => one.deref())) {
+    const names = source instanceof EventTarget ? ['abort'] : (source.eventNames?.() ?? []);
+    for (const name of names) count += getEventListeners(source, name).length;
+  }
+  return count;
+}
+
+async function measure() {
+  // Finalizers run between collections, and can release more objects.
+  collectGarbage();
+  await delay(5);
+  const listeners = countListeners();
+  await delay(0);
+  collectGarbage();
+  const spaces = v8.getHeapSpaceStatistics().filter((one) => !/code|trusted/.test(one.space_name));
+  const heapBytes = spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+  // Buffers are freed in the background.
+  await delay(5);
+  const files = readdirSync('/proc/self/fd').length;
+  return {
+    heapBytes,
+    nativeBytes: allocatedBytes(),
+    files,
+    listeners,
+    uptimeSeconds: process.uptime(),
+  };
+}
+
+createServer({ allowHalfOpen: true }, async (socket) => socket.end(JSON.stringify(await measure())))
+  .listen(socketPath)
+  .unref();
