@@ -38,11 +38,6 @@ export const perYear = {
   weekly: 52,
 } as const;
 
-/** For events that a node records in its journal and its recent log lines. */
-export function inJournal(bytesPerEvent: number): CappedBuffer {
-  return { name: 'events', bytesPerEvent, events: 11_000 };
-}
-
 export interface Plan {
   /** Events per batch. */
   readonly count: number;

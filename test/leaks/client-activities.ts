@@ -170,7 +170,7 @@ class Client implements Probe, AsyncDisposable {
 
   constructor(lab: Lab, words: readonly string[], terminal?: 'terminal') {
     const { prefix, read } = lab.createProbe();
-    this.measure = async () => ({ ...(await read()), series: 0 });
+    this.measure = async () => ({ ...(await read()), series: 0, journalEvents: 0 });
     const line = [...prefix, process.execPath, ...words];
     const script = `stty cols 120 rows 40; exec ${line.map(shellWord).join(' ')}`;
     const [command = '', ...rest] = terminal ? ['script', '-qefc', script, '/dev/null'] : line;

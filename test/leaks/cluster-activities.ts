@@ -7,7 +7,7 @@ import { builtInProfiles } from '../../src/pki/profiles.ts';
 import { freePorts } from '../support/free-port.ts';
 import { until } from '../support/poll.ts';
 import { issuePeerCertificate } from '../support/processes/node-clusters.ts';
-import { type Activity, inJournal, perYear, times } from './activity.ts';
+import { type Activity, perYear, times } from './activity.ts';
 import { call, type Lab } from './lab.ts';
 
 export const clusterActivities: readonly Activity[] = [
@@ -32,7 +32,7 @@ export const clusterActivities: readonly Activity[] = [
     count: 6,
     perYear: perYear.daily,
     writes: true,
-    capped: { name: 'events and revocations', bytesPerEvent: 6000, events: 20_000 },
+    capped: { name: 'revocations', bytesPerEvent: 1000, events: 20_000 },
     start: async ({ kv: { access } }) => {
       const change = async (id: number): Promise<void> => {
         const name = `user-${id}`;
@@ -53,7 +53,6 @@ export const clusterActivities: readonly Activity[] = [
     count: 9,
     perYear: perYear.daily,
     writes: true,
-    capped: inJournal(4000),
     start: async (lab) => {
       const transfer = async (id: number): Promise<void> => {
         await lab.electNext();
@@ -67,7 +66,6 @@ export const clusterActivities: readonly Activity[] = [
     count: 8,
     perYear: perYear.hourly,
     writes: true,
-    capped: inJournal(1000),
     start: async (lab) => {
       const { kv, link } = lab;
       const reconnect = async (): Promise<void> => {
@@ -82,7 +80,6 @@ export const clusterActivities: readonly Activity[] = [
     name: 'certificate reloads',
     count: 8,
     perYear: perYear.daily,
-    capped: inJournal(2000),
     start: async (lab) => {
       const directory = join(lab.home, '.mokv');
       const authority = await readAuthority(directory);
@@ -100,7 +97,6 @@ export const clusterActivities: readonly Activity[] = [
     count: 1,
     perYear: perYear.weekly,
     writes: true,
-    capped: inJournal(8000),
     start: async (lab) => ({
       repeat: (count) => lab.elect(lab.first).then(() => times(count, () => forceSnapshot(lab), 1)),
     }),
@@ -110,7 +106,7 @@ export const clusterActivities: readonly Activity[] = [
     count: 2,
     perYear: perYear.weekly,
     writes: true,
-    capped: { name: 'events and former members', bytesPerEvent: 8000, events: 11_000 },
+    capped: { name: 'former members', bytesPerEvent: 4000, events: Number.POSITIVE_INFINITY },
     start: async (lab) => ({
       repeat: (count) => times(count, (id) => joinAndLeave(lab, `guest-${id}`), 2),
     }),

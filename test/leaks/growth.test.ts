@@ -26,7 +26,7 @@ it.each([
     ...course,
   };
   let batch = 0;
-  const others = { nativeBytes: 0, files: 0, listeners: 0, series: 0 };
+  const others = { nativeBytes: 0, files: 0, listeners: 0, series: 0, journalEvents: 0 };
   const measure = async () => ({
     ...others,
     heapBytes: heap(batch),

@@ -13,10 +13,15 @@ export const noise = {
 /** Nodes and the dashboard keep a record of each of the last 15 minutes' seconds. */
 export const recentSeconds = 15 * 60;
 
+/** A node keeps its last 10,000 events, and often also a copy and a log line for each. */
+const journalEventBytes = 900;
+
 export type Resource = keyof typeof noise;
 
 export interface Usage extends Readonly<Record<Resource, number>> {
   readonly uptimeSeconds: number;
+  /** The number of events that a node has added to its journal. */
+  readonly journalEvents: number;
 }
 
 /** Measures one process. */
@@ -72,7 +77,8 @@ function judge(probe: Probe, all: readonly Usage[], { window, cappedBytes }: Bat
   const medianStep = (read: (usage: Usage) => number): number =>
     median(samples.slice(1).map((usage, at) => read(usage) - read(samples[at] ?? usage)));
   const seconds = medianStep(({ uptimeSeconds }) => Math.min(uptimeSeconds, recentSeconds));
-  const expectedBytes = cappedBytes + seconds * probe.recentBytesPerSecond;
+  const journalBytes = medianStep(({ journalEvents }) => journalEvents) * journalEventBytes;
+  const expectedBytes = cappedBytes + journalBytes + seconds * probe.recentBytesPerSecond;
   return (Object.keys(noise) as Resource[]).map((resource) => {
     const perBatch = medianStep((usage) => usage[resource]);
     const allowed = noise[resource] + (isMemory(resource) ? expectedBytes : 0);

@@ -77,12 +77,13 @@ export class Lab implements AsyncDisposable {
     const processes = [n1, n2, n3.with(...addresses)];
     const signed = await n1.run(['cert', 'revoke']);
     if (signed.code !== 0) throw new Error(signed.stderr);
-    const nodes = processes.map((one, index) => probeNode(`n${index + 1}`, one, createProbe));
+    // The client connects on first use.
+    const tls = { ca: file('ca'), cert: file('root-client'), key: file('root-client-key') };
+    const kv = stack.use(await connect(n1.endpoint, { ...tls, ...call }));
+    const nodes = processes.map((one, index) => probeNode(`n${index + 1}`, one, createProbe, kv));
     for (const one of processes) stack.defer(async () => void (await one.end('SIGKILL')));
     await Promise.all(processes.map((node) => node.start()));
     await untilVoters(n1, ['n1', 'n2', 'n3']);
-    const tls = { ca: file('ca'), cert: file('root-client'), key: file('root-client-key') };
-    const kv = stack.use(await connect(n1.endpoint, { ...tls, ...call }));
     const raw = stack.adopt(new RawClient(n1.endpoint, home), (one) => one.close());
     await kv.set('config/color', 'green');
     return new Lab({ home, nodes, kv, raw, link, createProbe }, stack.move());
@@ -160,14 +161,22 @@ export class Lab implements AsyncDisposable {
   }
 }
 
-function probeNode(name: string, process: NodeProcess, createProbe: CreateProbe): LabNode {
+function probeNode(
+  name: string,
+  process: NodeProcess,
+  createProbe: CreateProbe,
+  client: KvClient,
+): LabNode {
+  const at = { host: '127.0.0.1', port: process.ports.rpc };
   const { prefix, read } = createProbe();
   process.prefix = prefix;
   const measure = async (): Promise<Usage> => {
     const metrics = await fetch(`http://127.0.0.1:${process.ports.metrics}/metrics`);
     const series = (await metrics.text()).match(/^\w/gm)?.length ?? Number.NaN;
-    return { ...(await read()), series };
+    let journalEvents = 0;
+    for await (const { cursor } of client.cluster.events({ last: 1 }, { at }))
+      journalEvents = cursor;
+    return { ...(await read()), series, journalEvents };
   };
-  const at = { host: '127.0.0.1', port: process.ports.rpc };
   return { name, process, at, measure, recentBytesPerSecond: 8 * 1024 };
 }

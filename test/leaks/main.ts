@@ -2,6 +2,7 @@
 //   npm run test:leaks -- [--only PATTERN] [--batch SECONDS] [--warm-up SECONDS] [--node PATH]
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Activity, measureActivity, perYear, type Started } from './activity.ts';
 import { clientActivities } from './client-activities.ts';
@@ -42,6 +43,8 @@ const started: (Activity & Started)[] = [];
 for (const activity of activities)
   started.push({ ...activity, ...(await activity.start(lab, stack)) });
 
+// Let the processes age, with every activity now and then.
+const roundPauseMs = 120_000;
 const warmAt = performance.now() + warmUpMs;
 let rounds = 0;
 for (; performance.now() < warmAt; rounds += 1) {
@@ -49,6 +52,7 @@ for (; performance.now() < warmAt; rounds += 1) {
     `warming up for another ${Math.ceil((warmAt - performance.now()) / 1000)} s\n`,
   );
   for (const { repeat, count } of started) await repeat(count);
+  await delay(Math.min(roundPauseMs, Math.max(warmAt - performance.now(), 0)));
 }
 
 process.stdout.write(reportHeader);

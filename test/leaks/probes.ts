@@ -8,7 +8,7 @@ import type { Usage } from './growth.ts';
 interface ProbeSocket {
   /** A command prefix that loads the probe into the process. */
   readonly prefix: readonly string[];
-  read(): Promise<Omit<Usage, 'series'>>;
+  read(): Promise<Omit<Usage, 'series' | 'journalEvents'>>;
 }
 
 export type CreateProbe = () => ProbeSocket;

@@ -28,6 +28,6 @@ function extrapolate(activity: Activity, count: number, growth: readonly Growth[
     return `LEAK: ${leaks.map(describe).join(', ')}`;
   }
   if (growth.some(({ resource, perBatch }) => perBatch > noise[resource]))
-    return `up to the cap on ${activity.capped?.name ?? 'recent statistics'}`;
+    return `up to the cap on ${activity.capped?.name ?? 'recent records'}`;
   return `none (resolution: ${formatBytes(Math.round(noise.heapBytes * batches))})`;
 }
