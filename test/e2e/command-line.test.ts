@@ -64,7 +64,7 @@ it("reuses the compile cache on a node's second start", async () => {
     await node.start();
     server.isMoekv = true;
     await node.end('SIGKILL');
-    const files = globSync(join(cache, 'mokv/*/serve-*'));
+    const files = globSync(join(cache, 'mokv/*/*-serve-*'));
     return files.map((file) => `${file} ${statSync(file).mtimeMs}`);
   };
   const saved = await filesAfterStart();
