@@ -152,8 +152,8 @@ export async function startServices(
   const handlers = startGrpc(shutdown, served, options);
   options.reloads.push(() => authorization.reload());
 
-  await serveMetrics(shutdown, options);
-  await listen(shutdown, handlers, memory, options);
+  const setListening = await serveMetrics(shutdown, options);
+  await listen(shutdown, handlers, memory, options).then(setListening);
 }
 
 function observeNode(
@@ -236,20 +236,30 @@ function createInterceptors(
   return { forClients, forPeers: { ...forClients, record: recordExecuted } };
 }
 
+/** Resolves with a function to call once the RPC port is open. Until then, the node does not report ready. */
 async function serveMetrics(
   shutdown: Shutdown,
   { config, log, metrics, statistics, readiness, failure }: StartServicesOptions,
-): Promise<void> {
-  if (config.metricsAddress === undefined) return;
+): Promise<() => void> {
+  let isListening = false;
+  const setListening = (): void => {
+    isListening = true;
+  };
+  if (config.metricsAddress === undefined) return setListening;
   const server = await startMetricsServer({
     ...config.metricsAddress,
     registry: metrics.registry,
     loopDelay: statistics.loopDelay,
     failure,
-    readiness: () => readiness.state(),
+    // A single node elects itself, so it can catch up before its RPC port is open.
+    readiness: () =>
+      isListening
+        ? readiness.state()
+        : { type: 'notReady', code: 'replaying', reason: 'the node is starting' },
     log,
   });
   shutdown.add(() => server.close());
+  return setListening;
 }
 
 /** Opens the RPC port. This is the last step, so that no connection arrives before the services have started. */
