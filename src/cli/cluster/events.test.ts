@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
@@ -115,6 +116,17 @@ describe('events', () => {
         '1970-01-01T00:00:02.000Z  n2  leader  event 1\n' +
         '1970-01-01T00:00:05.000Z  n2  leader  event 1\n',
     });
+  });
+
+  it('-f stops following all nodes when one fails', async () => {
+    const { signal } = new AbortController();
+    const running = mokv('events -f', signal);
+    await expect
+      .poll(() => second.calls.filter((call) => call === 'events').length)
+      .toBeGreaterThan(1);
+    second.fate = () => new MokvError('PERMISSION_DENIED', 'the permission was withdrawn');
+    expect((await running).stderr).toContain('the permission was withdrawn');
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
   });
 });
 

@@ -43,6 +43,13 @@ describe('a REPL line', () => {
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
   });
 
+  it('breaks output that never ends its line', async () => {
+    const size = 1024 * 1024;
+    server.store.put('a', '');
+    const { lines } = await run(`get a | sh -c 'printf %0${3 * size}d 0'`, true);
+    expect(lines.map(({ length }) => Math.round(length / size))).toEqual([2, 1]);
+  });
+
   it('styles notes, values and errors', async () => {
     server.store.put('j', '{"a":1}');
     const lines: Line[] = [];

@@ -184,6 +184,24 @@ describe('two transports', () => {
     expect(gone).toEqual(['n1']);
   });
 
+  it('forget former peers, but not the ones they still send to', async () => {
+    const one = await peers.startWith('n1', undefined);
+    const two = await peers.startWith('n2', undefined);
+    one.transport.send(heartbeat(one, two, 1));
+    await until('the heartbeat', () => some(two.requests));
+    const guests = Array.from({ length: 64 }, (_, index) => `guest-${index}`);
+    for (const [index, id] of guests.entries()) {
+      const guest = await peers.startWith(id, undefined);
+      guest.transport.send(heartbeat(guest, one, 1));
+      await until('its heartbeat', () => some(one.requests, index + 1));
+      await guest.close();
+    }
+    expect(['n2', ...guests].filter((id) => one.transport.speaksMokv(id))).toEqual([
+      'n2',
+      'guest-63',
+    ]);
+  });
+
   it('do not report a disconnect when a peer closes only one of its connections', async () => {
     const gone: string[] = [];
     const two = await peers.start('n2', { onDisconnected: (id) => gone.push(id) });

@@ -24,8 +24,9 @@ export function bufferOf(bytes: Uint8Array): Buffer {
 }
 
 /**
- * Returns the bytes in memory of their own, copying them if they are part of a larger buffer. Some Node versions read all TLS sockets into shared 64 KiB buffers,
- * so a small message that is kept, such as a log entry or a watch's key, would keep a whole buffer alive.
+ * Returns the bytes in memory of their own, copying them if they are part of a larger buffer. Some Node versions read
+ * all TLS sockets into shared 64 KiB buffers, so a small message that is kept, such as a log entry or a watch's key,
+ * would keep a whole buffer alive.
  */
 export function unshared(chunk: Buffer): Buffer {
   if (chunk.length === chunk.buffer.byteLength) return chunk;
