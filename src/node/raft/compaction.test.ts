@@ -135,6 +135,20 @@ describe.each([
     }
   });
 
+  it('delays large commands only until it counts as stalled', () => {
+    const cluster = new Cluster();
+    cluster.pass(200);
+    cluster.write(60);
+    injectFault(cluster);
+    while (cluster.a.logCapacity !== 'reserve') cluster.write(1);
+    cluster.snapshot(cluster.a);
+    cluster.write(1);
+    expect(cluster.a.logCapacity).toBe('reserve');
+    // The stall began 1.4 s ago and is noticed after 3 s. The wait for a slow peer would take another 3 s.
+    cluster.pass(1800);
+    expect(cluster.a.logCapacity).toBe('ample');
+  });
+
   it('does not lose the entries that it needs while the log has room', () => {
     const cluster = faultyCluster();
     for (let n = 0; n < 80; n += 1) cluster.write(1);

@@ -104,6 +104,6 @@ export function isReplicationStalled(state: RaftState, peer: Progress): boolean 
  * How long replication may make no progress before it counts as stalled. Long enough to replace a silently broken
  * connection.
  */
-export function stallMs({ settings }: RaftState): number {
+export function stallMs({ settings }: Pick<RaftState, 'settings'>): number {
   return settings.rpcTimeoutMs + settings.electionTimeoutMs;
 }

@@ -41,12 +41,19 @@ describe('Liveness (I26 to I28)', () => {
     expect(() => liveness.leaderChanged('a')).toThrow(/I27/);
   });
 
-  it('allows bounded backpressure for a slow follower, and none for one that cannot catch up', () => {
+  it('allows bounded backpressure for a slow follower', () => {
     const slow = livenessOf({ a: 0, b: 0, c: 200 });
     expect(() => slow.waited(throttled(15_000))).not.toThrow();
     expect(() => slow.waited(throttled(15_100))).toThrow(/I27/);
-    expect(() => livenessOf({ a: 0, b: 0, c: hangs }).waited(throttled(100))).toThrow(/I27/);
-    expect(() => livenessOf({ a: 0, b: 0, c: 0 }, ['ac']).waited(throttled(100))).toThrow(/I27/);
+  });
+
+  it.each([
+    ['whose disk hangs', livenessOf({ a: 0, b: 0, c: hangs })],
+    ['that receives no entries', livenessOf({ a: 0, b: 0, c: 0 }, ['ac'])],
+  ])('allows backpressure for a follower %s only until the leader can notice', (_, liveness) => {
+    expect(() => liveness.waited(throttled(3000))).not.toThrow();
+    expect(() => liveness.waited(throttled(3300))).toThrow(/I27/);
+    expect(() => liveness.waited(ordinary(100))).toThrow(/I27/);
   });
 
   it('detects a leader change when all disks are equally slow', () => {

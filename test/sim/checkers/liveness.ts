@@ -1,3 +1,4 @@
+import { stallMs } from '../../../src/node/raft/freshness.ts';
 import { catchUpWaitMs } from '../../../src/node/replica/snapshots.ts';
 import { majorityOf } from '../../../src/shared/cluster/majority.ts';
 import type { Profile } from '../profile.ts';
@@ -46,7 +47,7 @@ export class Liveness {
   readonly isLeaderSpared: boolean;
   readonly areEquallySlow: boolean;
   readonly #boundMs: number;
-  /** How long the leader may hold large writes so that a slow member catches up (raft/compaction.ts). */
+  /** How long the leader may hold large writes so that a member catches up (raft/compaction.ts). */
   readonly #throttleMs: number;
 
   constructor(
@@ -66,7 +67,10 @@ export class Liveness {
     const isWhole = groupsOf(up, up.length).length > 0;
     this.areEquallySlow =
       this.canCommit && paceMs > 0 && isWhole && up.every(({ slowMs }) => slowMs === paceMs);
-    this.#throttleMs = this.isLeaderSpared && situation.hasSlowMember ? catchUpWaitMs.max : 0;
+    // A member that has stalled looks like a slow one, until a heartbeat shows that it has been stalled for too long.
+    const noticeMs = stallMs({ settings }) + settings.heartbeatIntervalMs;
+    const catchUpMs = situation.hasSlowMember ? catchUpWaitMs.max : noticeMs;
+    this.#throttleMs = this.isLeaderSpared ? catchUpMs : 0;
     this.#boundMs = this.isLeaderSpared
       ? limits.undisturbedMeans * (latencyMeanMs + syncMeanMs)
       : limits.electionTimeouts * settings.electionTimeoutMs + limits.syncs * (paceMs + syncMeanMs);
