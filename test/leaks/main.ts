@@ -8,7 +8,7 @@ import { type Activity, measureActivity, perYear, type Started } from './activit
 import { clientActivities } from './client-activities.ts';
 import { clusterActivities } from './cluster-activities.ts';
 import { connectionActivities } from './connection-activities.ts';
-import { recentSeconds } from './growth.ts';
+import { noise, recentSeconds } from './growth.ts';
 import { Lab } from './lab.ts';
 import { reportHeader, reportRow } from './report.ts';
 import { streamActivities } from './stream-activities.ts';
@@ -21,6 +21,7 @@ const { values } = parseArgs({
     node: { type: 'string', default: process.execPath },
   },
 });
+const pointerBytes = 8;
 const batchMs = 1000 * Number(values.batch);
 const warmUpMs = 1000 * Number(values['warm-up']);
 const activities = [
@@ -68,6 +69,10 @@ for (const activity of started) {
 async function sizeBatch({ repeat, count, perYear: events }: Activity & Started): Promise<number> {
   const startedAt = performance.now();
   await repeat(count);
-  const wantedMs = events > perYear.everyMinute ? batchMs : batchMs / 4;
-  return count * Math.ceil(wantedMs / (performance.now() - startedAt));
+  const tookMs = performance.now() - startedAt;
+  const lasting = (ms: number): number => count * Math.ceil(ms / tookMs);
+  if (events <= perYear.everyMinute) return lasting(batchMs / 4);
+  // The smallest possible leak is one pointer per event. Take enough events to notice it, if time allows.
+  const enough = count * Math.ceil(noise.heapBytes / pointerBytes / count);
+  return Math.min(Math.max(lasting(batchMs), enough), lasting(8 * batchMs));
 }
