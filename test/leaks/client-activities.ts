@@ -83,7 +83,7 @@ export const clientActivities: readonly Activity[] = [
         '10m',
       ];
       const quickly = ['--settle', '1ms', '--drain', '1ms', '--min-uptime', '1ms'];
-      const program = ['sh', '-c', 'echo "runs $BUILD."; exec sleep 1000'];
+      const program = ['sh', '-c', 'echo "runs $BUILD."; exec sleep infinity'];
       const words = mokv('run', '--prefix', 'service/', ...rolling, ...quickly, '--', ...program);
       const run = stack.use(new Client(lab, words));
       await run.printed('runs first.');
@@ -201,8 +201,11 @@ class Client implements Probe, AsyncDisposable {
       this.#onOutput = () => this.#unread.includes(text) && resolve(true);
       this.#onOutput();
     });
-    if ((await within(call.timeoutMs, found, this.#closed)) !== true)
-      throw new Error(`expected ${JSON.stringify(text)}, but got: ${this.#unread.slice(-2000)}`);
+    const result = await within(call.timeoutMs, found, this.#closed);
+    if (result !== true) {
+      const what = `${result === undefined ? 'timed out' : 'exited'} before printing ${JSON.stringify(text)}`;
+      throw new Error(`the client ${what}: ${this.#unread.slice(-2000)}`);
+    }
     this.#unread = '';
   }
 
