@@ -2,6 +2,7 @@
 // garbage collection. Plain JavaScript, because it also runs on Node 20.
 const { EventEmitter, getEventListeners } = require('node:events');
 const { readdirSync } = require('node:fs');
+const { Session } = require('node:inspector/promises');
 const { createServer } = require('node:net');
 const { dirname, join } = require('node:path');
 const { setTimeout: delay } = require('node:timers/promises');
@@ -47,7 +48,30 @@ function countListeners() {
   return count;
 }
 
+/**
+ * Ink caches the sizes of up to 8,192 texts, and then drops half of them at once, so its caches grow in almost every
+ * batch. They are private, but the inspector can list all maps.
+ */
+async function findTextCaches() {
+  const session = new Session();
+  session.connect();
+  const { result } = await session.post('Runtime.evaluate', { expression: 'Map.prototype' });
+  const prototypeObjectId = result.objectId;
+  const { objects } = await session.post('Runtime.queryObjects', { prototypeObjectId });
+  const functionDeclaration = 'function () { globalThis.allMaps = this; }';
+  await session.post('Runtime.callFunctionOn', { objectId: objects.objectId, functionDeclaration });
+  session.disconnect();
+  const isPrototype = (map) => Object.hasOwn(map, 'constructor');
+  const caches = globalThis.allMaps.splice(0).filter((map) => !isPrototype(map) && map.maxSize);
+  if (caches.length !== 2) throw new Error(`expected Ink's 2 caches, but found ${caches.length}`);
+  return caches;
+}
+
+let textCaches = process.argv.includes('top') ? undefined : [];
+
 async function measure() {
+  textCaches ??= await findTextCaches();
+  for (const cache of textCaches) cache.clear();
   // Finalizers run between collections, and can release more objects.
   collectGarbage();
   await delay(5);
