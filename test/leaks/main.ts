@@ -67,6 +67,8 @@ for (const activity of started) {
 
 /** Frequent events get longer batches, because a few bytes each would add up. */
 async function sizeBatch({ repeat, count, perYear: events }: Activity & Started): Promise<number> {
+  // Don't time the first call, which may be cold, or start partway through a second that it counts.
+  await repeat(count);
   const startedAt = performance.now();
   await repeat(count);
   const tookMs = performance.now() - startedAt;
