@@ -1,9 +1,9 @@
 import { cp, mkdtemp, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { createServer, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../test/support/poll.ts';
 import { connect } from '../client/index.ts';
 import { freePorts, listenOn } from '../shared/net/listen.ts';
@@ -71,6 +71,43 @@ describe('a node without options', () => {
     const server = createServer();
     expect(await listenOn(server, { host: '127.0.0.1', port: metrics })).toBe(metrics);
     server.close();
+  });
+
+  it('is not ready after a restart until its RPC port is open, even if it leads', async () => {
+    const [port = 0, gossip = 0, metrics = 0] = await freePorts(3);
+    const get = (path: string) => fetch(`http://127.0.0.1:${metrics}${path}`);
+    const config = {
+      bootstrap: true,
+      insecure: true,
+      'bind-addr': `127.0.0.1:${gossip}`,
+      'metrics-port': `${metrics}`,
+      'log-level': 'error',
+    };
+    {
+      await using node = await startNode({ config, port, home: directory });
+      await (await node.connect()).set('a', one);
+    }
+    const held = Promise.withResolvers<() => void>();
+    const { listen } = Server.prototype;
+    const spy = vi.spyOn(Server.prototype, 'listen');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: Server, options, listener) {
+      const open = () => listen.call(this, options, listener);
+      if (options.port === port) held.resolve(open);
+      else open();
+      return this;
+    });
+    const starting = startNode({ config, port, home: directory });
+
+    const open = await held.promise;
+    await until('the node to lead', async () => {
+      return /^mokv_raft_current 1$/m.test(await (await get('/metrics')).text()) || undefined;
+    });
+    const early = await (await get('/readyz')).text();
+    open();
+    await using _node = await starting;
+    expect(early).toContain('the node is starting');
+    expect((await get('/readyz')).status).toBe(200);
   });
 
   it("keeps its metrics separate from the application's", async () => {
