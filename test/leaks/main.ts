@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { race } from '../../src/shared/async/abort.ts';
 import { type Activity, measureActivity, perYear, type Started } from './activity.ts';
 import { clientActivities } from './client-activities.ts';
 import { clusterActivities } from './cluster-activities.ts';
@@ -37,32 +38,43 @@ if (activities.length === 0) throw new Error(`--only matches no activity: ${valu
 process.execPath = resolve(values.node);
 process.stdout.write(`Node.js ${execFileSync(process.execPath, ['--version'])}\n`);
 
-await using lab = await Lab.start();
-await using stack = new AsyncDisposableStack();
-// Everything stays open until the end, so that each client also lives through the other activities.
-const started: (Activity & Started)[] = [];
-for (const activity of activities)
-  started.push({ ...activity, ...(await activity.start(lab, stack)) });
-
-// Let the processes age, with every activity now and then.
-const roundPauseMs = 120_000;
-const warmAt = performance.now() + warmUpMs;
-let rounds = 0;
-for (; performance.now() < warmAt; rounds += 1) {
-  process.stderr.write(
-    `warming up for another ${Math.ceil((warmAt - performance.now()) / 1000)} s\n`,
-  );
-  for (const { repeat, count } of started) await repeat(count);
-  await delay(Math.min(roundPauseMs, Math.max(warmAt - performance.now(), 0)));
+// Not `once`: npm forwards Ctrl-C, and without a listener that second signal would interrupt the cleanup.
+const interruption = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.on(signal, () => interruption.abort());
+{
+  await using lab = await Lab.start();
+  await using stack = new AsyncDisposableStack();
+  await race(measureAll(lab, stack), interruption.signal);
 }
+if (interruption.signal.aborted) process.exit(1);
 
-process.stdout.write(reportHeader);
-for (const activity of started) {
-  const count = await sizeBatch(activity);
-  const plan = { count, earlier: rounds * activity.count, window: 3, max: 12 };
-  const growth = await measureActivity(lab, activity, plan);
-  process.stdout.write(reportRow(activity, count, growth));
-  if (growth.some(({ isFlat }) => !isFlat)) process.exitCode = 1;
+async function measureAll(lab: Lab, stack: AsyncDisposableStack): Promise<void> {
+  // Everything stays open until the end, so that each client also lives through the other activities.
+  const started: (Activity & Started)[] = [];
+  for (const activity of activities)
+    started.push({ ...activity, ...(await activity.start(lab, stack)) });
+
+  // Let the processes age, with every activity now and then.
+  const roundPauseMs = 120_000;
+  const warmAt = performance.now() + warmUpMs;
+  let rounds = 0;
+  for (; performance.now() < warmAt; rounds += 1) {
+    process.stderr.write(
+      `warming up for another ${Math.ceil((warmAt - performance.now()) / 1000)} s\n`,
+    );
+    for (const { repeat, count } of started) await repeat(count);
+    await delay(Math.min(roundPauseMs, Math.max(warmAt - performance.now(), 0)));
+  }
+
+  process.stdout.write(reportHeader);
+  for (const activity of started) {
+    const count = await sizeBatch(activity);
+    const plan = { count, earlier: rounds * activity.count, window: 3, max: 12 };
+    const growth = await measureActivity(lab, activity, plan);
+    process.stdout.write(reportRow(activity, count, growth));
+    if (growth.some(({ isFlat }) => !isFlat)) process.exitCode = 1;
+  }
 }
 
 /** Frequent events get longer batches, because a few bytes each would add up. */
