@@ -129,7 +129,7 @@ export const clientActivities: readonly Activity[] = [
 
 async function openTop(lab: Lab, stack: AsyncDisposableStack): Promise<Client> {
   const top = stack.use(new Client(lab, mokv('top'), 'terminal'));
-  top.recentBytesPerSecond = 32 * 1024;
+  top.recentBytesPerSecond = 8 * 1024;
   await top.printed('n3');
   return top;
 }

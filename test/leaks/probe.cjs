@@ -48,30 +48,35 @@ function countListeners() {
   return count;
 }
 
-/**
- * Ink caches the sizes of up to 8,192 texts, and then drops half of them at once, so its caches grow in almost every
- * batch. They are private, but the inspector can list all maps.
- */
-async function findTextCaches() {
+/** Lists all objects of a built-in class, including private ones. */
+async function findAll({ name }) {
   const session = new Session();
   session.connect();
-  const { result } = await session.post('Runtime.evaluate', { expression: 'Map.prototype' });
+  const { result } = await session.post('Runtime.evaluate', { expression: `${name}.prototype` });
   const prototypeObjectId = result.objectId;
   const { objects } = await session.post('Runtime.queryObjects', { prototypeObjectId });
-  const functionDeclaration = 'function () { globalThis.allMaps = this; }';
+  const functionDeclaration = 'function () { globalThis.found = this; }';
   await session.post('Runtime.callFunctionOn', { objectId: objects.objectId, functionDeclaration });
   session.disconnect();
-  const isPrototype = (map) => Object.hasOwn(map, 'constructor');
-  const caches = globalThis.allMaps.splice(0).filter((map) => !isPrototype(map) && map.maxSize);
-  if (caches.length !== 2) throw new Error(`expected Ink's 2 caches, but found ${caches.length}`);
-  return caches;
+  return globalThis.found.splice(0).filter((one) => !Object.hasOwn(one, 'constructor'));
 }
 
-let textCaches = process.argv.includes('top') ? undefined : [];
+let caches;
+
+/** These buffers have caps, but their sizes vary by more than a leak would add. */
+async function emptyDashboardBuffers() {
+  // Ink caches the sizes of up to 8,192 texts, and then drops half of them at once.
+  caches ??= (await findAll(Map)).filter((map) => map.maxSize);
+  if (caches.length !== 2) throw new Error(`expected Ink's 2 caches, but found ${caches.length}`);
+  for (const cache of caches) cache.clear();
+  // The number of past states in 15 minutes depends on the timing of the polls. React also keeps earlier lists.
+  const histories = (await findAll(Array)).filter((list) => list[0]?.heard && list[0].quorum);
+  if (histories.length === 0) throw new Error("found no list of the dashboard's past states");
+  for (const history of histories) history.splice(0, history.length - 1);
+}
 
 async function measure() {
-  textCaches ??= await findTextCaches();
-  for (const cache of textCaches) cache.clear();
+  if (process.argv.includes('top')) await emptyDashboardBuffers();
   // Finalizers run between collections, and can release more objects.
   collectGarbage();
   await delay(5);
