@@ -5,12 +5,10 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { hasProgram } from '../support/prerequisites.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
-import { Terminal } from '../support/processes/terminal.ts';
+import { durationLine, Terminal } from '../support/processes/terminal.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 const hasTmux = hasProgram('tmux', 'tests of the shell at a terminal', '-V');
-/** The elapsed time that the REPL prints after a slow command. */
-const duration = /^\(([\d.]+)(m?s)\)$/m;
 
 describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   let home: string;
@@ -45,7 +43,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
       columns: 80,
       rows: 24,
       env: { HOME: home, MOKV_ENDPOINTS: node.endpoint, ...env },
-      ignored: showsDurations ? undefined : duration,
+      showsDurations,
     });
     await terminal.ends('n1*> ');
     return terminal;
@@ -194,7 +192,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     const answeredAt = performance.now();
     await at.keys(key);
     const screen = await at.ends('s)\nn1*> ');
-    const [, amount, unit] = duration.exec(screen.split('[y/N]')[1] ?? '') ?? [];
+    const [, amount, unit] = durationLine.exec(screen.split('[y/N]')[1] ?? '') ?? [];
     // Subtract the maximum rounding error.
     const shownMs = unit === 's' ? Number(amount) * 1000 - 100 : Number(amount) - 1;
     expect(shownMs).toBeLessThan(beforeMs + performance.now() - answeredAt);

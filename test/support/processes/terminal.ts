@@ -7,27 +7,30 @@ import { compileCache } from './mokv-process.ts';
 
 const run = promisify(execFile);
 
+/** The elapsed time that the REPL prints after a slow command. */
+export const durationLine = /^\(([\d.]+)(m?s)\)$/m;
+
 export interface TerminalOptions {
   readonly columns: number;
   readonly rows: number;
   readonly env: Readonly<Record<string, string>>;
-  /** Lines to omit from screen captures because they appear only on slow machines. */
-  readonly ignored?: RegExp | undefined;
+  /** By default, screen captures omit the REPL's durations, because any command can be slow on a busy machine. */
+  readonly showsDurations?: boolean;
 }
 
 /** Runs a program in a real terminal (tmux), with access to the screen and keyboard. */
 export class Terminal {
   readonly #socket = `mokv-test-${randomBytes(6).toString('hex')}`;
-  readonly #ignored: RegExp | undefined;
+  readonly #showsDurations: boolean;
 
-  private constructor(ignored: RegExp | undefined) {
-    this.#ignored = ignored;
+  private constructor(showsDurations: boolean) {
+    this.#showsDurations = showsDurations;
   }
 
   /** Runs a shell command. The terminal stays open after the command exits. */
   static async start(command: string, options: TerminalOptions): Promise<Terminal> {
-    const { columns, rows, env, ignored } = options;
-    const terminal = new Terminal(ignored);
+    const { columns, rows, env, showsDurations = false } = options;
+    const terminal = new Terminal(showsDurations);
     const variables = Object.entries({ NODE_COMPILE_CACHE: compileCache, ...env }).map(
       ([name, value]) => `${name}='${value}'`,
     );
@@ -67,7 +70,9 @@ export class Terminal {
   /** Returns the screen contents without trailing spaces or trailing empty lines. */
   async screen(): Promise<string> {
     const { stdout } = await this.#tmux('capture-pane', '-p');
-    const lines = stdout.split(/ *\n/).filter((line) => !this.#ignored?.test(line));
+    const lines = stdout
+      .split(/ *\n/)
+      .filter((line) => this.#showsDurations || !durationLine.test(line));
     return lines.join('\n').trimEnd();
   }
 
