@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -164,6 +165,20 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.keys('C-c');
     await at.type('get a\r');
     await at.ends('1\nn1*> ');
+  });
+
+  it('cancels a command on Ctrl-C while the history is being saved', async () => {
+    const history = join(home, 'slow-history');
+    const at = await shell({ MOKV_HISTFILE: history });
+    // Writing to a FIFO blocks until the test reads it.
+    execFileSync('mkfifo', [history]);
+    await at.type('set canceled 1\r');
+    await at.keys('C-c');
+    await at.shows('^C');
+    expect(await readFile(history, 'utf8')).toBe('set canceled 1\n');
+    await rm(history);
+    await at.type('get canceled\r');
+    await at.ends('^C\nn1*> get canceled\nmokv: key "canceled" not found\nn1*> ');
   });
 
   it('lets a prompt be declined or canceled', async () => {

@@ -178,12 +178,13 @@ export class InteractiveShell {
 
   async #runEntry(text: string): Promise<void> {
     const { session, history, screen, signal, report } = this.#options;
-    await history.add(text).catch(report);
-    this.#editor.history = history.entries;
     if (text.trim() === '') return;
     using running = new LinkedAbortController(signal);
+    // Set this first: saving the history can be slow, and Ctrl-C must cancel the entry meanwhile.
     this.#running = running;
-    await runInteractiveLine(session, text, running.signal);
+    await history.add(text).catch(report);
+    this.#editor.history = history.entries;
+    if (!running.signal.aborted) await runInteractiveLine(session, text, running.signal);
     this.#running = undefined;
     this.#waitingInput = undefined;
     screen.ensureNewLine();
