@@ -3,6 +3,7 @@ import { InvariantViolation } from '../../src/shared/invariant.ts';
 import { bootstrapWrite } from '../support/raft/raft-disk.ts';
 import { ClusterObserver } from './checkers/cluster-observer.ts';
 import { checkKeys } from './checkers/keys.ts';
+import { diskAllowanceMs } from './checkers/liveness.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
 import { BulkClient } from './clients/bulk-client.ts';
@@ -173,8 +174,11 @@ class Simulation {
     const { electionTimeoutMs } = this.#profile.settings;
     const before = this.#acknowledged;
     await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToCommit + this.#writingMs());
+    // Healing may upgrade the nodes, and writes then wait while each cluster version is committed and synced.
+    const hasWritten = (): boolean => this.#acknowledged > before;
+    await this.#waitFor(hasWritten, diskAllowanceMs(this.#profile.syncMeanMs));
     const { leader } = this;
-    if (this.#acknowledged === before) {
+    if (!hasWritten()) {
       throw new Violation(
         'I19',
         `no write was acknowledged within ten election timeouts after faults stopped; ${leader}`,

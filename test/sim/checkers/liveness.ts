@@ -12,6 +12,11 @@ const limits = {
   undisturbedMeans: 30,
 } as const;
 
+/** The part of a write's deadline that allows for disks whose syncs take `syncMs` on average. */
+export function diskAllowanceMs(syncMs: number): number {
+  return limits.syncs * syncMs;
+}
+
 /** A voter whose node is up. */
 export interface Voter {
   readonly id: string;
@@ -73,7 +78,7 @@ export class Liveness {
     this.#throttleMs = this.isLeaderSpared ? catchUpMs : 0;
     this.#boundMs = this.isLeaderSpared
       ? limits.undisturbedMeans * (latencyMeanMs + syncMeanMs)
-      : limits.electionTimeouts * settings.electionTimeoutMs + limits.syncs * (paceMs + syncMeanMs);
+      : limits.electionTimeouts * settings.electionTimeoutMs + diskAllowanceMs(paceMs + syncMeanMs);
   }
 
   /** Checks the latency of a write, whether completed or still in flight. */
