@@ -52,3 +52,14 @@ it('rejects the entries of an old term as soon as a newer term is applied', () =
   expect(endings).toEqual(Array(2).fill('leadership was lost and the write was not applied'));
   expect(proposals.hasOutstanding).toBe(true);
 });
+
+// Figure 8 in the Raft paper: a later leader can commit an old entry in place of a newer, uncommitted one.
+it('rejects a proposal whose index is taken by an entry from an older term', () => {
+  const proposals = new Proposals();
+  const endings: unknown[] = [];
+  proposals.onChangeProposed({ type: 'proposed', index: 2, term: 3 }, (error) =>
+    endings.push(error?.message),
+  );
+  proposals.onApplied(2, 2, []);
+  expect(endings).toEqual(['leadership was lost and the write was not applied']);
+});
