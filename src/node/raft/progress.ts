@@ -80,6 +80,8 @@ export interface Progress {
   confirmedRpcId: number;
   /** The highest cluster version that the peer supports. Undefined until the peer responds. */
   clusterVersion: number | undefined;
+  /** Whether the last accepted heartbeat showed a release too old for the cluster version. */
+  isOutdated: boolean;
   /** The entry that removed the peer from the configuration. No later entries are sent to the peer. */
   removedBy: { readonly index: number; readonly until: number | undefined } | undefined;
 }
@@ -133,6 +135,7 @@ export function newProgress(
     candidates: undefined,
     confirmedRpcId: 0,
     clusterVersion: undefined,
+    isOutdated: false,
     removedBy: undefined,
   };
 }

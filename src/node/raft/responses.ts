@@ -31,7 +31,7 @@ export function buildRejection(state: RaftState, request: RaftRequest): RaftResp
 
 /** Builds the envelope common to all responses, in the current term. */
 export function responseEnvelope(state: RaftState, request: RaftRequest) {
-  const version = reportedVersion(state);
+  const version = reportedVersion(state, request);
   return {
     rpcId: request.rpcId,
     from: state.id,
@@ -48,9 +48,10 @@ export function responseEnvelope(state: RaftState, request: RaftRequest) {
 /**
  * Returns the highest supported cluster version to report to peers. A node that is not running at its configured
  * address reports the cluster's current version instead. It may have been started from a copy of another node's disk,
- * and must not trigger an upgrade that the original node does not support.
+ * and must not trigger an upgrade that the original node does not support. A pre-vote response never triggers one, and
+ * the leader uses it to check that a node is compatible (transport/probe-peer.ts).
  */
-function reportedVersion(state: RaftState): number {
-  if (relocatedFrom(state) === undefined) return state.clusterVersion;
+function reportedVersion(state: RaftState, { type }: RaftRequest): number {
+  if (type === 'preVote' || relocatedFrom(state) === undefined) return state.clusterVersion;
   return knownCluster(state)?.version ?? clusterVersions.first;
 }

@@ -7,7 +7,7 @@ import type { MokvError } from '../../shared/errors.ts';
 import { onAppendEntries } from './append.ts';
 import { onPreVoteResponse, onVoteResponse } from './election.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from './entry.ts';
-import { isForeign, isOutdated, reportForeign } from './membership/cluster.ts';
+import { isForeign, reportForeign, reportIfOutdated } from './membership/cluster.ts';
 import { decodeConfiguration, findConfigurationError } from './membership/configuration.ts';
 import {
   isFromRemovedMember,
@@ -158,14 +158,10 @@ function withPeer(
   const leadership = state.role;
   const peer = leadership.peers.get(response.from);
   if (peer === undefined) return;
-  const wasOutdated = isOutdated(leadership, peer);
-  const { clusterVersion: version = clusterVersions.first } = response;
-  peer.clusterVersion = version;
+  const isHeartbeat = peer.heartbeats.has(response.rpcId);
+  peer.clusterVersion = response.clusterVersion ?? clusterVersions.first;
   handle(peer);
-  if (!wasOutdated && isOutdated(leadership, peer)) {
-    const needed = leadership.cluster?.version ?? clusterVersions.first;
-    state.outbox.report({ type: 'peerOutdated', peer: peer.id, version, needed });
-  }
+  if (isHeartbeat && peer.acceptsHeartbeats) reportIfOutdated(state, leadership, peer);
 }
 
 /**

@@ -91,6 +91,6 @@ export function partialImportError(error: unknown, written: number): unknown {
 /** Creates the error for a feature that needs a higher cluster version. */
 export function clusterVersionError(feature: string): MokvError {
   return new MokvError('UNIMPLEMENTED', `not all cluster members support ${feature}`, {
-    hint: "nothing was written; upgrade all members to this version of mokv ('mokv member list' shows their versions)",
+    hint: "nothing was written; every member must be up and run this version of mokv ('mokv member list' shows their states and versions)",
   });
 }

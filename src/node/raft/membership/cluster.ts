@@ -123,11 +123,14 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 }
 
 /**
- * Whether the peer runs a mokv release too old for the cluster version in the leader's log. Returns false if the peer
- * rejects heartbeats, because its reported version is then unreliable: a node whose address has changed reports the
- * cluster version it last saw instead of the highest that it supports (`responses.ts`).
+ * Reports, once, a peer whose release is too old for the cluster version in the leader's log. Call this only for an
+ * accepted heartbeat. Any other response may come from a node at a new address, which withholds its version
+ * (`responses.ts`).
  */
-export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
-  const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;
-  return acceptsHeartbeats && clusterVersion < (cluster?.version ?? clusterVersions.first);
+export function reportIfOutdated(state: RaftState, { cluster }: Leadership, peer: Progress): void {
+  const { id, clusterVersion: version = clusterVersions.first, isOutdated: wasOutdated } = peer;
+  const needed = cluster?.version ?? clusterVersions.first;
+  peer.isOutdated = version < needed;
+  if (peer.isOutdated && !wasOutdated)
+    state.outbox.report({ type: 'peerOutdated', peer: id, version, needed });
 }

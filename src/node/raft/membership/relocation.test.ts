@@ -22,6 +22,19 @@ describe('a node that the configuration lists at another address', () => {
     expect(take(node, append(entries, 3))).toMatchObject([{ success: true }]);
   });
 
+  it("reports its version to the leader's probe, but not where it could trigger an upgrade", () => {
+    const node = nodeWith([configuration(1, 'old:1')]);
+    const probe = {
+      ...envelope,
+      type: 'preVote',
+      term: 2,
+      lastLogIndex: 0,
+      lastLogTerm: 0,
+    } as const;
+    expect(take(node, probe)).toMatchObject([{ clusterVersion: 2 }]);
+    expect(take(node, append([], 1))).toMatchObject([{ clusterVersion: undefined }]);
+  });
+
   it('counts again once its address change is committed, not merely appended', () => {
     const node = nodeWith([configuration(1, 'old:1')]);
     const move = configuration(2, 'new:1');

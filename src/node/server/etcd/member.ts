@@ -152,7 +152,7 @@ export class Member {
     )
       return;
     throw new MokvError('CONDITION_FAILED', 'not all cluster members support the etcd API', {
-      hint: "upgrade all members to this mokv version; check their versions with 'mokv status'",
+      hint: "every member must be up and run this version of mokv; check them with 'mokv status'",
     });
   }
 }

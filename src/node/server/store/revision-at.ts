@@ -29,7 +29,7 @@ export async function revisionAt(
       'UNIMPLEMENTED',
       'this cluster does not record timestamps for changes yet',
       {
-        hint: "specify a revision, or upgrade all members to this mokv version; check their versions with 'mokv status'",
+        hint: "specify a revision, or check with 'mokv status' that every member is up and runs this version of mokv",
       },
     );
   }
