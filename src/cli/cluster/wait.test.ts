@@ -1,11 +1,12 @@
 import { rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { replaceFiles } from '../../shared/files/replace-files.ts';
 
 stallProofClockForFile();
 
@@ -50,6 +51,25 @@ it('waits for the certificates generated on first start, and reports their paths
     stderr: expect.stringContaining(`waiting for --ready: ${fresh}/.mokv/ca.pem does not exist`),
   });
   await symlink(home, fresh);
+  expect(await waiting).toMatchObject({ exit: 0 });
+});
+
+it('finds a local node that does not listen on the usual endpoint', async () => {
+  server.status = { nodeId: 'n1', role: 'leader', ready: true };
+  await recordEndpoints(`127.0.0.1:1,${server.endpoint}`);
+  for (const line of ['wait --ready --timeout 5s', 'health'])
+    expect(await runCommand(line.split(' '), { environment: { home } })).toMatchObject({ exit: 0 });
+});
+
+it('follows a local node that records its endpoint during the wait', async () => {
+  const previous = await new FakeServer({ home }).start();
+  onTestFinished(() => previous.stop());
+  previous.status = { nodeId: 'n1', role: 'candidate', term: 1 };
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', term: 2 };
+  await recordEndpoints(previous.endpoint);
+  const waiting = runCommand(['wait', '--leader', '--timeout', '10s'], { environment: { home } });
+  await expect.poll(() => previous.calls.length).toBeGreaterThan(0);
+  await recordEndpoints(server.endpoint);
   expect(await waiting).toMatchObject({ exit: 0 });
 });
 
@@ -173,6 +193,12 @@ it('requires exactly one condition', async () => {
   expect(await mokv('wait --leader --nodes 3')).toMatchObject({ exit: 2 });
   expect(await mokv('wait --nodes none')).toMatchObject({ exit: 2 });
 });
+
+async function recordEndpoints(endpoints: string): Promise<void> {
+  const path = join(home, '.mokv', 'managed.yaml');
+  await replaceFiles({ path, content: `endpoint: ${endpoints}\n`, isTemporary: true });
+  onTestFinished(() => rm(path, { force: true }));
+}
 
 function mokv(line: string, ownHome = home): Promise<CommandResult> {
   return runCommand(line.split(' '), {

@@ -85,17 +85,33 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   await retryUntilDeadline(waiting, ['CONFIG'], async () =>
     checkDefaultFiles((await resolveConnection(run.environment, options)).security),
   );
-  await withClient(run, (client) =>
-    retryUntilDeadline(waiting, unreachableCodes, (call) =>
-      checkCondition(run, client, call),
-    ).catch(async (error: unknown) => {
-      throw options.ready && hasCode(error, 'UNHEALTHY')
+  while ((await pollCondition(run, waiting)) === 'moved');
+  const waitedMs = Date.now() - startedAt;
+  await printResult(run, { text: 'OK', record: { waited_ms: waitedMs } });
+}
+
+/** Stops early with `moved` if the default endpoints change, as they do when a starting node records its address. */
+async function pollCondition(
+  run: Run<typeof flags>,
+  waiting: WaitLimits,
+): Promise<'met' | 'moved'> {
+  const findDefault = async (): Promise<string | undefined> => {
+    const { endpoints } = await resolveConnection(run.environment, run.options);
+    return endpoints.source === 'default' ? endpoints.value.join() : undefined;
+  };
+  const first = await findDefault();
+  return withClient(run, (client) =>
+    retryUntilDeadline(waiting, unreachableCodes, async (call) => {
+      const current = first && (await findDefault());
+      if (current && current !== first) return 'moved';
+      await checkCondition(run, client, call);
+      return 'met';
+    }).catch(async (error: unknown) => {
+      throw run.options.ready && hasCode(error, 'UNHEALTHY')
         ? await withNotReadyReasons(client, error)
         : error;
     }),
   );
-  const waitedMs = Date.now() - startedAt;
-  await printResult(run, { text: 'OK', record: { waited_ms: waitedMs } });
 }
 
 /**
@@ -212,18 +228,18 @@ interface WaitLimits extends CallLimits {
 }
 
 /** Retries `probe` until it succeeds. At the deadline, throws UNHEALTHY with the last failure. */
-async function retryUntilDeadline(
+async function retryUntilDeadline<Result>(
   { deadline, signal, text }: WaitLimits,
   retryableCodes: readonly ErrorCode[],
-  probe: (call: CallLimits) => Promise<unknown>,
-): Promise<void> {
+  probe: (call: CallLimits) => Promise<Result>,
+): Promise<Result> {
   let timeouts = 0;
   let cause: MokvError | undefined;
   for (;;) {
     const attemptMs = backoffMs(limits.attempt, timeouts);
     const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
     const failure = await orFailure(probe(attempt), retryableCodes);
-    if (!(failure instanceof MokvError)) return;
+    if (!(failure instanceof MokvError)) return failure;
     const isTimeout = failure.code === 'DEADLINE_EXCEEDED';
     if (isTimeout) timeouts += 1;
     // Keep the previous, more informative error if this attempt was cut short by the overall deadline.

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { managedFileName } from '../../shared/cluster/names.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
+import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 
 /** The cert-dir of the systemd service. Only root and the service's user can read it. */
@@ -20,8 +21,23 @@ export function defaultCertDir({ home, certDir }: ConnectionEnvironment): string
   return [named, systemCertDir].find((one) => has(one, managedFileName)) ?? own;
 }
 
+/**
+ * Returns the endpoints of the managed node in `directory`. A node that may share the directory records two
+ * alternatives: the usual endpoint and its own. Commands such as `wait --ready` and `health` take every endpoint for a
+ * node, so the usual one is dropped if only the node's own is listening.
+ */
+export async function readManagedEndpoints(
+  directory: string | undefined,
+): Promise<string | undefined> {
+  const recorded = readManagedValue(directory, 'endpoint');
+  const [usual, own] = recorded?.split(',').map(parseHostPort) ?? [];
+  if (usual === undefined || own === undefined) return recorded;
+  const { isListening } = await import('../../shared/net/listen.ts');
+  return !(await isListening(usual)) && (await isListening(own)) ? formatHostPort(own) : recorded;
+}
+
 /** Reads one line of managed.yaml. Loading the YAML parser would slow down every command. */
-export function readManagedValue(directory: string | undefined, key: string): string | undefined {
+function readManagedValue(directory: string | undefined, key: string): string | undefined {
   try {
     const text = directory
       ? readSmallFileSync(join(directory, managedFileName)).bytes.toString()

@@ -8,7 +8,7 @@ import type { Access } from './access-file.ts';
 import { type ConnectionEnvironment, systemCa, variableNames } from './connection-environment.ts';
 import { readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
-import { defaultCertDir, readManagedValue } from './local-node.ts';
+import { defaultCertDir, readManagedEndpoints } from './local-node.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
 import {
   credentialOf,
@@ -94,7 +94,7 @@ export async function resolveConnection(
   const directory = defaultCertDir(environment);
   const security = resolveSecurity(directory, layers);
   const { value, source } = findSetting(layers, 'endpoints') ?? {
-    value: localEndpoints(directory, security, Boolean(hasOwn)),
+    value: await localEndpoints(directory, security, Boolean(hasOwn)),
     source: 'default',
   };
   const hasOtherEndpoints = source !== 'default' && source !== contextLayer.given.endpoints?.source;
@@ -108,16 +108,16 @@ export async function resolveConnection(
 }
 
 /** Returns the endpoint of the managed node in `directory` if the client uses its CA, and the usual one otherwise. */
-function localEndpoints(
+async function localEndpoints(
   directory: string | undefined,
   security: ResolvedSecurity,
   hasOwnCluster: boolean,
-): string {
+): Promise<string> {
   const isLocal =
     !hasOwnCluster &&
     security.type !== 'insecure' &&
     security.cacert.value === `${directory}/ca.pem`;
-  return (isLocal && readManagedValue(directory, 'endpoint')) || defaultEndpoints;
+  return (isLocal && (await readManagedEndpoints(directory))) || defaultEndpoints;
 }
 
 /**

@@ -1,7 +1,14 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:net';
+import { connect, createServer, type Server } from 'node:net';
+import { within } from '../async/within.ts';
 import { MokvError, messageOf } from '../errors.ts';
 import { errnoCodeOf } from '../files/file-error.ts';
+import type { HostPort } from './host-port.ts';
+
+const limits = {
+  /** A local address responds immediately, so this applies only if the machine no longer has the address. */
+  probeMs: 500,
+} as const;
 
 export interface ListenOptions {
   readonly host: string;
@@ -47,6 +54,14 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
   const reason = reasons[errno] ?? messageOf(cause);
   const hint = hints[errno];
   return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, hint });
+}
+
+/** Whether an address of this machine accepts TCP connections. */
+export async function isListening(address: HostPort): Promise<boolean> {
+  const socket = connect(address);
+  const connected = await within(limits.probeMs, once(socket, 'connect')).catch(() => undefined);
+  socket.destroy();
+  return connected !== undefined;
 }
 
 /** Returns distinct ports that are currently free on 127.0.0.1. */

@@ -1,5 +1,3 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { issueIdentity } from '../../../pki/authority.ts';
 import {
@@ -14,7 +12,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { readSmallText } from '../../../shared/files/small-file.ts';
 import { isPlainObject } from '../../../shared/formats/check-fields.ts';
 import { tryParseJson } from '../../../shared/formats/json.ts';
-import { freePorts } from '../../../shared/net/listen.ts';
+import { freePorts, isListening } from '../../../shared/net/listen.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
 export interface DevNode {
@@ -176,14 +174,6 @@ gossip-key-file: ${file('gossip.key')}
 }
 
 export async function isAnyListening(nodes: readonly DevNode[]): Promise<boolean> {
-  const answers = nodes.map(async ({ rpcPort: port }) => {
-    const socket = connect({ host: '127.0.0.1', port });
-    const isListening = await once(socket, 'connect').then(
-      () => true,
-      () => false,
-    );
-    socket.destroy();
-    return isListening;
-  });
+  const answers = nodes.map(({ rpcPort: port }) => isListening({ host: '127.0.0.1', port }));
   return (await Promise.all(answers)).includes(true);
 }
