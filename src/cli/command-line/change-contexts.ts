@@ -1,5 +1,5 @@
-import { realpath, rm } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { readdir, realpath, rm } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { type Document, parseDocument } from 'yaml';
 import { systemCa } from '../../client/contexts/connection-environment.ts';
@@ -8,6 +8,7 @@ import {
   importFolder,
   readContextText,
 } from '../../client/contexts/context-file.ts';
+import { membersFilePattern, membersPath } from '../../client/contexts/members-file.ts';
 import {
   isContextName,
   parseContexts,
@@ -153,8 +154,8 @@ export async function pinContext(
 
 /**
  * Edits the contexts file, preserving its comments. `change` receives the YAML document and the parsed contexts. The
- * result is validated before it replaces the file, which only its owner can read. Imported files that are no longer
- * referenced are deleted.
+ * result is validated before it replaces the file, which only its owner can read. Imported files and remembered
+ * members that no context uses any more are deleted.
  */
 export async function changeContexts(
   environment: Environment,
@@ -167,7 +168,8 @@ export async function changeContexts(
   const document = parseDocument(text);
   change(document, saved);
   const changed = document.toString();
-  const kept = referencedFiles(parseContexts(changed, place));
+  const remaining = parseContexts(changed, place);
+  const kept = referencedFiles(remaining);
   await makePrivateDirectory(dirname(path));
   // Follow symlinks, since the file may live in a dotfiles repository.
   const target = await realpath(path).catch(() => path);
@@ -175,6 +177,15 @@ export async function changeContexts(
   for (const file of referencedFiles(saved)) {
     const isImported = dirname(file) === importDirectory(environment);
     if (isImported && !kept.includes(file)) await rm(file, { force: true });
+  }
+  await removeUnusedMembers(path, remaining);
+}
+
+async function removeUnusedMembers(path: string, { contexts }: SavedContexts): Promise<void> {
+  const used = Object.values(contexts).map((context) => membersPath(path, context));
+  for (const name of await readdir(dirname(path))) {
+    const file = join(dirname(path), name);
+    if (membersFilePattern.test(name) && !used.includes(file)) await rm(file, { force: true });
   }
 }
 

@@ -85,7 +85,11 @@ export const command: GroupDeclaration = {
       exitCodes: [0, 2, 3],
       arguments: [argument('[context]', 'context name (default: the active context)')],
       flags: showContextFlags,
-      schema: (parts) => parts.z.union([contextSchema(parts), settingsSchema(parts)]),
+      schema: (parts) => {
+        const { z } = parts;
+        const members = z.array(z.string()).optional().describe('remembered fallback addresses');
+        return z.union([contextSchema(parts).extend({ members }), settingsSchema(parts)]);
+      },
       action: showContext,
     }),
     test: defineCommand({

@@ -1,4 +1,5 @@
 import { readContexts } from '../../client/contexts/context-file.ts';
+import { readMembers } from '../../client/contexts/members-file.ts';
 import type { SavedContext } from '../../client/contexts/parse-contexts.ts';
 import {
   getContext,
@@ -44,10 +45,15 @@ export async function showContext(
   name?: string,
 ): Promise<void> {
   const run = inContext(given, name);
-  const inUse = (await resolveConnection(run.environment, run.options)).context.value;
+  const { context, membersFile } = await resolveConnection(run.environment, run.options);
+  const inUse = context.value;
   if (given.options.resolved || inUse === undefined) return showResolved(run);
   const saved = await readContexts(run.environment);
-  const record = toContextRecord(inUse, getContext(saved, inUse), saved.current);
+  const members = membersFile && readMembers(membersFile)?.addresses;
+  const record = {
+    ...toContextRecord(inUse, getContext(saved, inUse), saved.current),
+    ...(members && { members }),
+  };
   await printResult(run, { text: formatRows(Object.entries(record)), record });
 }
 

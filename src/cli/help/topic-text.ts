@@ -137,7 +137,7 @@ readable only by its owner (mode 0600).
       ci:
         endpoints: [kv.example.com:443]
         cacert: system                   # public CAs; requires a token
-        tokenFile: ci.token              # sent only to these endpoints
+        tokenFile: ci.token              # sent only to this cluster
       lab:
         endpoints: [10.0.9.1:8400]
         insecure: true                   # no TLS, for --insecure nodes
@@ -150,6 +150,9 @@ endpoints, CA, certificate and key.
 cluster: 0123456789abcdef. If the endpoints later point to a different cluster,
 commands fail until you pin the context again. If that cluster was recovered
 from the pinned one, or restored with its users, they only print a warning.
+
+A context that uses TLS remembers the cluster's members in a members-*.json file
+in the same directory, and falls back to them if its endpoints fail.
 
     mokv context add prod -e 10.0.0.1:8400 --production
     mokv context import bob.mokv

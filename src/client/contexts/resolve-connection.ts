@@ -6,7 +6,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
 import { type ConnectionEnvironment, systemCa, variableNames } from './connection-environment.ts';
-import { readContexts } from './context-file.ts';
+import { contextFilePath, readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
 import { defaultCertDir, readManagedEndpoints } from './local-node.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
@@ -52,7 +52,9 @@ export interface ResolvedConnection {
   readonly production: boolean;
   readonly endpoints: Sourced<readonly string[]>;
   /** The context's cluster ID, if the context's endpoints are in use. */
-  readonly clusterId: string | undefined;
+  readonly clusterId?: string | undefined;
+  /** The file in which the context remembers its cluster's members, if it does. */
+  readonly membersFile?: string | undefined;
   readonly security: ResolvedSecurity;
 }
 
@@ -98,13 +100,29 @@ export async function resolveConnection(
     source: 'default',
   };
   const hasOtherEndpoints = source !== 'default' && source !== contextLayer.given.endpoints?.source;
+  const usesSaved = !options.pin && !hasOtherEndpoints;
   return {
     context,
     production: fields.production === true && !isOverridden(source, security, context),
     endpoints: { value: splitEndpoints(value), source },
-    clusterId: options.pin || hasOtherEndpoints ? undefined : (access ?? fields).cluster,
+    ...(usesSaved && {
+      clusterId: (access ?? fields).cluster,
+      membersFile: await findMembersFile(environment, fields, security),
+    }),
     security,
   };
+}
+
+/** A context that trusts public CAs remembers nothing, because a former member's next owner could get its token. */
+async function findMembersFile(
+  environment: ConnectionEnvironment,
+  context: SavedContext,
+  security: ResolvedSecurity,
+): Promise<string | undefined> {
+  const path = contextFilePath(environment);
+  const isPublic = security.type === 'token' && security.cacert.value === systemCa;
+  if (!path || !context.endpoints || isPublic) return undefined;
+  return (await import('./members-file.ts')).membersPath(path, context);
 }
 
 /** Returns the endpoint of the managed node in `directory` if the client uses its CA, and the usual one otherwise. */

@@ -6,6 +6,7 @@ import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { toCallError, toReadError } from './call-errors.ts';
+import type { RememberedMembers } from './remembered-members.ts';
 
 const limits = {
   /** How long the endpoints get to show that the pinned cluster is still running. */
@@ -25,6 +26,8 @@ export interface PinOptions {
 export interface PinSource {
   /** The hint for a wrong-cluster error, if `clusterId` comes from a context or an access file. */
   readonly pinHint?: string | undefined;
+  /** The file in which the context remembers the cluster's members. */
+  readonly membersFile?: string | undefined;
 }
 
 /**
@@ -35,15 +38,18 @@ export class ClusterSuccession {
   readonly #endpoints: readonly HostPort[];
   readonly #connections: ConnectionPool;
   readonly #options: PinOptions & PinSource;
+  readonly #remembered: RememberedMembers | undefined;
 
   constructor(
     endpoints: readonly HostPort[],
     connections: ConnectionPool,
     options: PinOptions & PinSource,
+    remembered: RememberedMembers | undefined,
   ) {
     this.#endpoints = endpoints;
     this.#connections = connections;
     this.#options = options;
+    this.#remembered = remembered;
   }
 
   /** Handles a wrong-cluster error. Resolves with whether the client now uses that server's cluster. */
@@ -96,6 +102,8 @@ export class ClusterSuccession {
   async #hasLeader(id: string, { deadline, signal }: CallLimits): Promise<boolean> {
     const now = Date.now();
     const call = { deadline: now + Math.min(limits.probeMs, (deadline - now) / 2), signal };
+    // The search confirms the pin itself if it finds a leader.
+    const search = this.#remembered?.search({ deadline, signal });
     const answers = await Promise.allSettled(
       this.#endpoints.map(async (endpoint) => {
         const connection = await this.#connections.open(endpoint, call);
@@ -103,6 +111,7 @@ export class ClusterSuccession {
         return clusterId === id && servers.some(({ isLeader }) => isLeader);
       }),
     );
+    await search;
     return answers.some((answer) => answer.status === 'fulfilled' && answer.value);
   }
 }

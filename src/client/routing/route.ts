@@ -87,6 +87,11 @@ export class Route {
     return this.#passes > 0;
   }
 
+  /** Whether this pass has tried every server. */
+  get hasTriedAll(): boolean {
+    return this.#options.order().every((address) => this.#tried.includes(address));
+  }
+
   /** Whether any server has responded with a rejection, which shows that the cluster is reachable. */
   get hasResponse(): boolean {
     return this.#lastResponse !== undefined;

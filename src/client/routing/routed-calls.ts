@@ -26,6 +26,7 @@ import {
 import type { CallKind } from './call-kinds.ts';
 import { type ClientState, StateTracker } from './client-state.ts';
 import { ClusterSuccession, type PinOptions, type PinSource } from './cluster-succession.ts';
+import { RememberedMembers } from './remembered-members.ts';
 import { Route, redirectTarget, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
@@ -129,9 +130,14 @@ export class RoutedCalls {
     });
     this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
     this.#table = new ServerTable(endpoints, Date.now);
-    this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
+    // Without TLS, nothing would prove that a remembered address still belongs to the cluster.
+    const remembered =
+      options.membersFile === undefined || security === 'insecure'
+        ? undefined
+        : new RememberedMembers(options.membersFile, security, this.#table, this.#connections.pin);
+    this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state, remembered);
     this.#stalls = new StallMonitor(this.#table, this.#connections, this.#discovery);
-    this.#succession = new ClusterSuccession(endpoints, this.#connections, options);
+    this.#succession = new ClusterSuccession(endpoints, this.#connections, options, remembered);
     this.#options = options;
     setMaxListeners(0, this.#closing.signal);
   }
@@ -283,9 +289,25 @@ export class RoutedCalls {
         const failure = this.#succession.explain(toCallError(error, kind.errorOf));
         const ms = performance.now() - started;
         if (isWrongCluster(failure) && (await this.#succession.follow(failure, call))) continue;
+        await this.#searchRemembered(failover, failure);
         step = this.#stepAfter(failover, { server: address, ms, failure });
       }
     }
+  }
+
+  /**
+   * Falls back to the context's remembered members once all servers have failed. Waits for the search only if the call
+   * could otherwise give up, so that unreachable members don't delay retries through a load balancer.
+   */
+  #searchRemembered(
+    { route, call }: FailoverState,
+    { code }: MokvError,
+  ): Promise<void> | undefined {
+    const { remembered } = this.#discovery;
+    const isDown = code === 'UNAVAILABLE' && !route.hasResponse;
+    if (!remembered || !(isDown || code === 'NO_LEADER') || !route.hasTriedAll) return undefined;
+    const search = remembered.search(call);
+    return isDown && !route.isRetrying ? search : undefined;
   }
 
   async #nextPass(failover: FailoverState, pauseMs: number): Promise<Step> {
@@ -340,6 +362,7 @@ export class RoutedCalls {
       control.session = session;
       control.mayHaveEffect = true;
       this.#table.wasReached = true;
+      this.#discovery.remembered?.learnFrom(connection);
       const result = await attempt(connection, {
         deadline: this.#attemptDeadline(deadline, kind),
         signal,

@@ -6,10 +6,10 @@ import type { PinOptions, PinSource } from './cluster-succession.ts';
  * automatically: after one connection to a restored copy, the context would reject the original cluster.
  */
 export function savedPinOptions(
-  { clusterId, context: { value: name } }: ResolvedConnection,
+  { clusterId, membersFile, context: { value: name } }: ResolvedConnection,
   warn: (message: string, hint: string) => void,
 ): PinOptions & PinSource {
-  if (clusterId === undefined) return {};
+  if (clusterId === undefined) return { membersFile };
   const [source, fix] =
     name === undefined
       ? [
@@ -23,6 +23,7 @@ export function savedPinOptions(
       : "fix the context's endpoints";
   return {
     clusterId,
+    membersFile,
     pinHint: `${check}, or ${fix}`,
     onRecovered: (id) =>
       warn(

@@ -5,7 +5,8 @@ import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { toCallError, toReadError } from './call-errors.ts';
 import type { StateTracker } from './client-state.ts';
-import type { ListedServer, ServerTable } from './server-table.ts';
+import type { RememberedMembers } from './remembered-members.ts';
+import { type ListedServer, type ServerTable, toListedServers } from './server-table.ts';
 
 const limits = {
   /**
@@ -26,6 +27,8 @@ const limits = {
  * measures their round-trip times. The leader's list takes precedence.
  */
 export class ServerDiscovery {
+  /** Undefined unless the endpoints come from a context. */
+  readonly remembered: RememberedMembers | undefined;
   readonly #table: ServerTable;
   readonly #connections: ConnectionPool;
   readonly #state: StateTracker;
@@ -35,7 +38,13 @@ export class ServerDiscovery {
   /** The number of consecutive queries in which the reported leader was unreachable. */
   #misses = 0;
 
-  constructor(table: ServerTable, connections: ConnectionPool, state: StateTracker) {
+  constructor(
+    table: ServerTable,
+    connections: ConnectionPool,
+    state: StateTracker,
+    remembered?: RememberedMembers,
+  ) {
+    this.remembered = remembered;
     this.#table = table;
     this.#connections = connections;
     this.#state = state;
@@ -66,6 +75,7 @@ export class ServerDiscovery {
   close(): void {
     this.#isClosed = true;
     this.#queries.close();
+    this.remembered?.stopSearching();
   }
 
   /** @returns the delay until the next query, in milliseconds. */
@@ -102,9 +112,9 @@ export class ServerDiscovery {
     try {
       const connection = await this.#connections.open(endpoint, call);
       const sentAt = performance.now();
-      const { servers, clusterId } = await connection.unary(kvService.getServers, {}, call);
+      const response = await connection.unary(kvService.getServers, {}, call);
       const { id } = this.#connections.pin;
-      if (id !== undefined && clusterId !== id) {
+      if (id !== undefined && response.clusterId !== id) {
         // Ignore the list from a server that has not joined a cluster, or whose cluster has no ID.
         this.#table.recordFailure(address);
         return [];
@@ -113,11 +123,8 @@ export class ServerDiscovery {
       const rttMs = performance.now() - sentAt;
       if (rttMs <= limits.queryTimeoutMs) this.#table.recordRtt(address, rttMs);
       this.#table.markReachable(address);
-      return servers.map(({ id, rpcAddr, isLeader }) => ({
-        id: id || undefined,
-        address: rpcAddr ?? '',
-        isLeader: isLeader ?? false,
-      }));
+      this.remembered?.record(response);
+      return toListedServers(response);
     } catch (error) {
       // Discovery is best effort, because calls can be routed without the list.
       const { code } = toCallError(error, toReadError);

@@ -1,3 +1,4 @@
+import type { api } from '../../api/gen/messages.js';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import type { Random } from '../../shared/random.ts';
@@ -34,6 +35,14 @@ export interface ListedServer {
   readonly id?: string | undefined;
   readonly address: string;
   readonly isLeader: boolean;
+}
+
+export function toListedServers({ servers }: api.GetServersResponse): ListedServer[] {
+  return servers.map(({ id, rpcAddr, isLeader }) => ({
+    id: id || undefined,
+    address: rpcAddr ?? '',
+    isLeader: isLeader ?? false,
+  }));
 }
 
 interface ServerState {

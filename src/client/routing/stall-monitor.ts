@@ -175,6 +175,7 @@ export class StallMonitor {
 
   #probeAll(address: string, probe: Probe, withOthers: boolean): void {
     const { signal } = probe.done;
+    if (withOthers) void this.#discovery.remembered?.search();
     const servers = withOthers ? this.#table.addresses : [address];
     for (const server of servers.filter((one) => !probe.pending.has(one))) {
       probe.pending.add(server);

@@ -265,11 +265,13 @@ export class FakeServer extends CannedServices {
     const { raft } = this.store.status();
     if (this.#cluster === undefined) return raft;
     const { leader, servers } = this.#cluster;
+    const { clusterId, clusterVersion } = this.store;
     const raftServer = ({ id, endpoint }: FakeServer): { id: string; address: string } => {
       return { id, address: endpoint };
     };
     return {
       ...raft,
+      cluster: clusterId === undefined ? undefined : { id: clusterId, version: clusterVersion },
       leader: leader && raftServer(leader),
       configuration: {
         servers: servers.map((server) => ({ ...raftServer(server), suffrage: 'voter' })),
