@@ -52,10 +52,10 @@ export function configVariables(): Readonly<Record<string, string | undefined>> 
   return process.env;
 }
 
-/** Reads a variable and unsets it, so that child processes don't inherit it. */
+/** Reads a variable and unsets it, so that child processes don't inherit its value. An empty variable stays. */
 export function takeVariable(name: string): string | undefined {
   const value = readVariable(name);
-  delete process.env[name];
+  if (value !== undefined) delete process.env[name];
   return value;
 }
 

@@ -180,3 +180,39 @@ async function stateOf(directory: string): Promise<unknown> {
     names.map(async (name) => [name, (await stat(join(directory, name))).ctimeMs]),
   );
 }
+
+describe('an empty variable or flag', () => {
+  const run = async (words: readonly string[], env: Record<string, string>, home?: string) => {
+    const HOME = home ?? (await mkdtemp(join(root, 'empty-')));
+    const ports = (await freePorts(2)).map(String);
+    const flags = [
+      `--rpc-port=${ports[0]}`,
+      `--bind-addr=127.0.0.1:${ports[1]}`,
+      '--metrics-port=0',
+    ];
+    return mokv([...words, '--node-name=n1', ...flags], { env: { HOME, ...env } });
+  };
+  const check = ['serve', '--check-config'];
+
+  it.each([
+    [['init'], { MOKV_JOIN: '' }, 'MOKV_JOIN is'],
+    [['serve', '--repl'], { MOKV_JOIN: '' }, 'MOKV_JOIN is'],
+    [
+      [...check, '--founders='],
+      { MOKV_START_JOIN_ADDRS: '' },
+      'MOKV_START_JOIN_ADDRS, --founders are',
+    ],
+  ])('causes a warning from %j', async (words, env, subject) => {
+    expect(await run(words, env)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(`${subject} empty, so this node creates a new cluster`),
+    });
+  });
+
+  it('causes no warning if the node has data or does not bootstrap', async () => {
+    const env = { MOKV_JOIN: '' };
+    expect(await run(check, env, root)).toMatchObject({ code: 0, stderr: '' });
+    const joiner = await run([...check, '--insecure', '--start-join-addrs=127.0.0.1:1'], env);
+    expect(joiner).toMatchObject({ code: 0, stderr: expect.not.stringContaining('MOKV_JOIN') });
+  });
+});

@@ -9,8 +9,10 @@ import { environmentFor } from '../repl/shell-environment.ts';
 import type { NodeFlags } from './child-node.ts';
 import { runEmbeddedNode } from './embedded-node.ts';
 import { openDashboard, openRepl, requireTerminal } from './foreground.ts';
+import { printEmptyInputs } from './serve/check-config.ts';
 import type { JoinOption } from './serve/join.ts';
 import { joinIfInvited } from './serve/join-option.ts';
+import { loadNodeConfig } from './serve/node-config.ts';
 import type { StartedNode } from './serve/node-report.ts';
 
 const limits = { probeMs: 2000 } as const;
@@ -63,6 +65,7 @@ async function joinFirst(
   }
   const { flags, notes } = await joinIfInvited(run, given, invitation);
   for (const note of notes) await printNote(run, note);
+  await printEmptyInputs(run, await loadNodeConfig(run, flags));
   return flags;
 }
 

@@ -368,6 +368,9 @@ export function isSwitch(key: ConfigKeyName): boolean {
 /** Name of the flag and environment variable for the config file path. Not valid inside the file itself. */
 export const configFileKey = 'config-file';
 
+/** Holds an invitation. Not a setting, because settings are logged and shown to operators. */
+export const joinVariable = 'MOKV_JOIN';
+
 /** Returns a setting's default as shown in help, or undefined if there is none to show. */
 export function defaultHelpOf(key: ConfigKeyName): string | undefined {
   const { default: value, defaultHelp }: ConfigKey = configKeys[key];

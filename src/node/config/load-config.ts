@@ -7,7 +7,16 @@ import { checkValue } from './check-value.ts';
 import { rejectConflicts } from './config-conflicts.ts';
 import { readConfigFile } from './config-file.ts';
 import type { ConfigKey } from './config-key.ts';
-import { type ConfigKeyName, configKeyNames, configKeys, securityKeys } from './config-keys.ts';
+import {
+  type ConfigKeyName,
+  configFileKey,
+  configKeyNames,
+  configKeys,
+  environmentNameOf,
+  flagNameOf,
+  joinVariable,
+  securityKeys,
+} from './config-keys.ts';
 import {
   type CheckedValue,
   type CheckedValues,
@@ -41,6 +50,8 @@ export interface LoadedConfig {
    * configured, or TLS is disabled.
    */
   readonly provisionDirectory: string | undefined;
+  /** The empty variables and flags that, with a value, could have kept the node from creating a cluster. */
+  readonly emptyInputs: readonly string[];
 }
 
 /**
@@ -92,17 +103,35 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
       source: defaultSource,
     });
   }
-  if (layer === undefined) return assemble(checked, isStandalone, memory, undefined);
+  const emptyInputs = findEmptyInputs(input);
+  if (layer === undefined)
+    return { ...assemble(checked, isStandalone, memory, undefined), emptyInputs };
   const routed = await localAddressToward(layer.members.map(({ host }) => host));
   const loaded = assemble(checked, isStandalone, memory, routed);
   const managed = toManagedConfig(layer, checked, loaded.config, input.hostname);
-  return { ...loaded, config: { ...loaded.config, managed } };
+  return { ...loaded, emptyInputs, config: { ...loaded.config, managed } };
 }
 
 const defaultSource: ConfigSource = { type: 'default' };
 
 /** Settings that imply a multi-node cluster. */
 const clusterKeys = ['start-join-addrs', 'founders', 'statefulset'] as const;
+
+function findEmptyInputs({ env, flags }: ConfigInput): string[] {
+  const keys = [
+    ...clusterKeys,
+    'bootstrap',
+    'non-voter',
+    configFileKey,
+    'cert-dir',
+    'data-dir',
+  ] as const;
+  const variables = keys.filter((key) => flags[key] === undefined).map(environmentNameOf);
+  return [
+    ...[joinVariable, ...variables].filter((name) => env[name] === ''),
+    ...clusterKeys.filter((key) => flags[key] === '').map(flagNameOf),
+  ];
+}
 
 /** Whether the setting has a non-empty value. */
 function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boolean {
@@ -140,7 +169,7 @@ function assemble(
   isStandalone: boolean,
   memory: NodeConfig['memory'],
   routedHost: string | undefined,
-): LoadedConfig {
+): Omit<LoadedConfig, 'emptyInputs'> {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
   // The cast is safe because each value was validated against its setting's schema.

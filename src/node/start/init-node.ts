@@ -21,7 +21,7 @@ import { readSigner, wantedHosts } from '../managed/own-certificates.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner } from '../storage/node-file.ts';
-import { checkPathsAndAddresses, prepareStart } from './prepare-start.ts';
+import { checkPathsAndAddresses, prepareStart, warnOfEmptyInputs } from './prepare-start.ts';
 
 export interface InitResult {
   readonly hasNewAuthority: boolean;
@@ -42,6 +42,7 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
   const prepared = { ...loaded, provisionDirectory: isFirstNode ? directory : undefined };
   const hasNewAuthority = !(await exists(join(directory, 'ca.pem')));
   await checkPathsAndAddresses(loaded, log);
+  if (isFirstNode) await warnOfEmptyInputs(loaded, log);
   if (!hasNewAuthority) await requireSigner(directory);
   else if (isFirstNode) await prepareStart(prepared, log);
   else throw missingAuthorityError(directory);

@@ -24,7 +24,7 @@ import { parseAclModel } from '../server/access/acl-model.ts';
 import { policyCopyPath, readRules, readText } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
-import { rejectForeignData } from '../storage/node-file.ts';
+import { readDataOwner, rejectForeignData } from '../storage/node-file.ts';
 import { Revocations } from '../tls/revocations.ts';
 import { checkGossipKey } from './start-gossip.ts';
 
@@ -95,6 +95,21 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
     );
   }
   await checkAddresses(loaded, log);
+  if (config.bootstrap) await warnOfEmptyInputs(loaded, log);
+}
+
+/**
+ * Call this for a node that bootstraps. An empty variable counts as unset, but is often the output of a command that
+ * failed, as in MOKV_JOIN="$(mokv invite -q)".
+ */
+export async function warnOfEmptyInputs(
+  { config, emptyInputs }: LoadedConfig,
+  log: Logger,
+): Promise<void> {
+  if (emptyInputs.length === 0 || (await readDataOwner(config.dataDir)) !== undefined) return;
+  const subject = `${emptyInputs.join(', ')} ${emptyInputs.length === 1 ? 'is' : 'are'} empty`;
+  const warning = `${subject}, so this node creates a new cluster; to join an existing cluster instead, stop the node and rerun the command with a value`;
+  log.warn({ warning }, 'creating a new cluster');
 }
 
 /** Resolves with the paths of the first-start files, after checking that they can be created. */

@@ -1,12 +1,10 @@
+import { joinVariable as variable } from '../../../node/config/config-keys.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { takeVariable } from '../../environment.ts';
 import type { NodeFlags } from '../child-node.ts';
 import type { JoinOption } from './join.ts';
 
-const variable = 'MOKV_JOIN';
-
-/** Not a setting, because settings are logged and shown to operators. */
 export const joinFlag = flag(
   '--join <invitation>',
   `join a cluster with a token from 'mokv invite'; @FILE reads a file and - reads stdin (also ${variable})`,
