@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
 import { startExpectingFailure } from '../support/processes/broken-node.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
-import { createGossipCluster, untilVoters } from '../support/processes/node-clusters.ts';
+import { createGossipCluster, rolesOf, untilVoters } from '../support/processes/node-clusters.ts';
 import { RawClient } from '../support/raw-client.ts';
 
 const mebibyte = Buffer.alloc(1024 * 1024, 'v');
@@ -54,6 +54,33 @@ it("warns and then rejects writes that add data, based on the smallest member's 
   expect((await n1.run(['member', 'remove', 'n3', '--yes'])).code).toBe(0);
   await n1.logged('"historyBytes":67108864');
   await fill(40);
+});
+
+it('stops a replica or a new node that is too small, and keeps accepting writes', async () => {
+  n1 = n1.with('--memory-max=1GiB');
+  await n1.start();
+  await fill(36);
+  const figures = /the store holds 36\.0 MiB, but this node's 256\.0 MiB of memory supports only 3/;
+  const env = { MOKV_MEMORY_MAX: '256MiB', MOKV_HISTORY_BYTES_MAX: '8MiB', TMPDIR: home };
+  expect(await n1.run(['repl', '--join', '-c', 'set a 1'], { env })).toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringMatching(figures),
+  });
+  await untilVoters(n1, ['n1']);
+
+  const small = n2.with('--memory-max=256MiB', '--history-bytes-max=8MiB');
+  // The second start is with the data that the first one received.
+  for (let start = 0; start < 2; start += 1) {
+    expect(await startExpectingFailure(small)).toMatchObject({ code: 78 });
+    expect((await n1.run(['set', 'a', '1'])).code).toBe(0);
+  }
+  expect(small.log).toMatch(figures);
+  expect(await rolesOf(n1)).toEqual({ n1: 'leader', n2: 'non-voter' });
+  expect(n1.log).not.toContain('"historyBytes":8388608');
+
+  await n2.start();
+  await untilVoters(n1, ['n1', 'n2']);
 });
 
 it('serves a store above its budget, and fails with a one-line error if it cannot fit', async () => {

@@ -46,6 +46,7 @@ export async function joiningNodeFlags(
     bootstrap: false,
     'non-voter': true,
     'leave-on-terminate': true,
+    temporary: true,
     ...(security.type === 'insecure'
       ? { insecure: true }
       : await securityFlags(security.cacert.value, directory, {
@@ -90,6 +91,7 @@ const fixed: ReadonlySet<string> = new Set([
   'bootstrap',
   'non-voter',
   'leave-on-terminate',
+  'temporary',
 ]);
 
 async function issueFiles(

@@ -42,7 +42,7 @@ export class ChildNode {
   constructor({ flags, logFile, env }: ChildNodeOptions) {
     const script = isSea() ? [] : [...nodeFlags, ...process.argv.slice(1, 2)];
     const args = Object.entries(flags).flatMap(([key, value]) =>
-      value === undefined ? [] : `--${key}=${value}`,
+      value === undefined ? [] : `--${key}${value === true ? '' : `=${value}`}`,
     );
     const attached = logFile === undefined ? '--attached' : `--attached=${logFile}`;
     this.#child = spawn(process.execPath, [...script, 'serve', ...args, attached], {

@@ -20,6 +20,7 @@ const serveFlags = [
   flag('--top', 'open the dashboard; the node stops when you quit').conflicts('repl'),
   flag('--repl', 'open the REPL; the node stops when you quit'),
   flag('--attached [log-file]', 'run as the child process of another mokv command').hideHelp(),
+  flag('--temporary', "run as the replica of 'mokv repl --join'").hideHelp(),
   ...configFlags,
 ];
 
@@ -85,6 +86,7 @@ async function serveUntilStopped(
   const exit = await runNode(run, loaded, {
     logFile,
     hasRedeemed: notes.length > 0,
+    isTemporary: run.options.temporary,
     onStarted: (node, logger) => {
       for (const note of notes) logger.log.info({ note }, 'invitation redeemed');
       sighup.follow(() =>

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
+import type { Member } from '../gossip/core/output.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
 import { MemberChanges } from './member-changes.ts';
 
@@ -75,6 +76,21 @@ describe('the leader of a cluster with an ID', () => {
     harness.settle();
     await expect(promoted).rejects.toMatchObject({ code: 'NOT_FOUND' });
     expect(members()).toEqual(['n1']);
+  });
+
+  it('aborts the promotion of a new node that has stopped', async () => {
+    const { replica } = harness;
+    replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
+    harness.settle();
+    const stopped = { name: 'n2', status: 'failed', tags: new Map([['memory', 'new']]) };
+    const membership = new MemberChanges(
+      replica,
+      () => Promise.reject(),
+      () => [stopped as unknown as Member],
+    );
+    await expect(membership.promote('n2')).rejects.toThrow(
+      'stopped responding before it had caught up',
+    );
   });
 
   it('explains how to remove the only voter', async () => {

@@ -14,6 +14,7 @@ import { checkNodeName } from '../../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import type { Member } from '../gossip/core/output.ts';
 import {
   type Server,
   type ServerId,
@@ -28,6 +29,7 @@ import type { Replica } from '../replica/replica.ts';
 import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
+import { isNewMember } from './admission.ts';
 import { PendingVoters } from './pending-voters.ts';
 
 /** Timeouts that involve round trips between nodes scale with the election timeout. */
@@ -55,9 +57,11 @@ export class MemberChanges implements ClusterMembership {
   readonly pendingVoters: PendingVoters;
   readonly #replica: Replica;
   readonly #probe: Probe;
+  readonly #gossipMembers: () => readonly Member[];
 
   /** `probe` asks a new server for its identity, and rejects if it is not the expected server. */
-  constructor(replica: Replica, probe: Probe) {
+  constructor(replica: Replica, probe: Probe, gossipMembers: () => readonly Member[] = () => []) {
+    this.#gossipMembers = gossipMembers;
     this.#replica = replica;
     this.#probe = probe;
     this.pendingVoters = new PendingVoters(replica);
@@ -226,6 +230,7 @@ export class MemberChanges implements ClusterMembership {
     const matchIndex = (): number => peer()?.matchIndex ?? 0;
     const done = await poll(limits.catchUpMs, () => {
       this.#server(id);
+      if (this.#isNew(id)) return undefined;
       return (matchIndex() >= commitIndex && peer()?.acceptsHeartbeats === true) || undefined;
     });
     if (done) return;
@@ -237,6 +242,15 @@ export class MemberChanges implements ClusterMembership {
         hint: `when it has caught up, run 'mokv member promote ${id}'`,
       },
     );
+  }
+
+  /** Whether the server may still find that the store does not fit in its memory. Throws if it has stopped. */
+  #isNew(id: ServerId): boolean {
+    const member = this.#gossipMembers().find((one) => one.name === id && isNewMember(one));
+    if (member === undefined || member.status === 'alive') return member !== undefined;
+    throw new MokvError('UNAVAILABLE', `${id} stopped responding before it had caught up`, {
+      hint: `check the log of ${id}, and start it again`,
+    });
   }
 
   #scaleTimeout(ms: number): number {

@@ -23,7 +23,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
       const { config } = await loadConfig({ flags: flags ?? {}, ...where });
       const memory = new MemoryPool(config.memory, config.stateLimits);
       const budget = () => computeMemberBudget(name, memory, config.memory);
-      const tag = () => encodeMemoryTag(config, budget());
+      const tag = () => encodeMemoryTag(config, budget(), undefined);
       const tags = new Map(flags ? [['memory', tag()]] : []);
       return { id: name, name, status: 'alive', tags, config, memory, budget, tag };
     }),
@@ -48,6 +48,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
     pool: { members: () => members },
     replica,
     quota,
+    admission: { exemption: undefined, update: () => undefined },
     log: new CapturedLog(),
   } as unknown as MemberMemoryOptions);
   const settled = () => {
@@ -103,6 +104,22 @@ it('counts a member once it has joined, and until it leaves', async () => {
   small.status = 'left';
   expect(budgets()).toEqual([]);
 });
+
+it.each(['new', 'temporary'])(
+  'a %s member neither lowers a limit nor holds one back',
+  async (tag) => {
+    const { members, quota, settled } = await leaderOf(larger, {
+      'memory-max': '256MiB',
+      'history-bytes-max': '8MiB',
+      'sessions-bytes-max': '9MiB',
+    });
+    expect(settled()).toEqual([8, 9]);
+    members[1]?.tags.set('memory', tag);
+    expect(settled()[0]).toBe(100);
+    expect(settled()[1]).toBeGreaterThan(9);
+    expect(quota.others).toEqual([]);
+  },
+);
 
 const gibibyte = { 'memory-max': '1GiB' };
 

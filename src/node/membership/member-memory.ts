@@ -1,5 +1,6 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { Member } from '../gossip/core/output.ts';
 import {
   areSameLimits,
   defaultStateLimits,
@@ -18,6 +19,7 @@ import type { Replica } from '../replica/replica.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { type Admission, type Exemption, exemptions } from './admission.ts';
 import type { GossipAccess } from './gossip-access.ts';
 import { gossipTags, isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
@@ -47,7 +49,9 @@ interface MemberMemory extends StateLimits {
 export function encodeMemoryTag(
   { stateLimits, isSessionsLimitSet }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
+  exemption: Exemption | undefined,
 ): string {
+  if (exemption !== undefined) return exemption;
   return [
     present.storeBytes,
     heapBytes,
@@ -90,6 +94,7 @@ export interface MemberMemoryOptions {
   readonly gossip: Pick<GossipAccess, 'setTag'>;
   readonly replica: Pick<Replica, 'status' | 'summary' | 'propose' | 'memory'>;
   readonly quota: StoreQuota;
+  readonly admission: Pick<Admission, 'exemption' | 'update'>;
   readonly log: Logger;
 }
 
@@ -99,18 +104,21 @@ export interface MemberMemoryOptions {
  * @returns a function that stops polling.
  */
 export function trackMemberMemory(options: MemberMemoryOptions): () => void {
-  const { config, pool, gossip, replica, quota, log } = options;
+  const { config, pool, gossip, replica, quota, admission, log } = options;
   const id = config.nodeName;
   /**
    * The last memory budget reported by each member. Members that are down are kept, because the store must still fit in
    * their memory when they return.
    */
   const known = new Map<string, MemberMemory>();
+  /** The other members whose memory does not limit the cluster. */
+  let exempt: readonly string[] = [];
   let isProposing = false;
-  let ownTag = encodeMemoryTag(config, quota.own);
+  let ownTag = encodeMemoryTag(config, quota.own, admission.exemption);
   const advertise = (): void => {
     quota.own = computeMemberBudget(id, replica.memory, config.memory);
-    const tag = encodeMemoryTag(config, quota.own);
+    quota.isExempt = admission.exemption !== undefined;
+    const tag = encodeMemoryTag(config, quota.own, admission.exemption);
     if (tag !== ownTag) gossip.setTag(gossipTags.memory, tag);
     ownTag = tag;
   };
@@ -120,22 +128,28 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     for (const member of peers) {
       const memory = parseMemoryTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
-      // Ignore joining nodes, so that one with too little memory cannot block the cluster's writes.
+      // Versions up to 0.4.0 advertise a budget while they are still joining.
       else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
     }
-    for (const name of known.keys()) if (!members.includes(name)) known.delete(name);
+    exempt = peers.filter((one) => one.name !== id && isExempt(one)).map(({ name }) => name);
+    for (const name of known.keys())
+      if (!members.includes(name) || exempt.includes(name)) known.delete(name);
     quota.others = [...known.values()]
       .filter(({ budget }) => budget.member !== id)
       .map(({ budget }) => (alive.has(budget.member) ? budget : withoutClients(budget)));
   };
   const poll = (): void => {
-    const { configuration, cluster, role } = replica.status();
+    const status = replica.status();
+    const { configuration, cluster, role } = status;
     const members = configuration.servers.map((server) => server.id);
-    advertise();
     learn(members, cluster?.id);
+    admission.update(status, replica.summary, quota);
+    advertise();
     const { clusterVersion, limits: active } = replica.summary;
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
-    const wanted = members.map((name) => requestedLimits(known.get(name), replica.summary));
+    const wanted = members
+      .filter((name) => !exempt.includes(name))
+      .map((name) => requestedLimits(known.get(name), replica.summary));
     const ceiling = nextCeiling(replica.summary, quota);
     const next = { ...nextLimits(active, wanted), ...(ceiling && { ceiling }) };
     if (areSameLimits(next, active)) return;
@@ -147,6 +161,10 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
   };
   const timer = new Interval(poll, limits.pollMs).unref();
   return () => timer.close();
+}
+
+function isExempt({ tags }: Member): boolean {
+  return exemptions.some((exemption) => exemption === tags.get(gossipTags.memory));
 }
 
 /**

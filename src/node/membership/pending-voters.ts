@@ -5,6 +5,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import { memberState } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
+import { isNewMember } from './admission.ts';
 import { gossipTags } from './reconcile-steps.ts';
 
 const limits = {
@@ -69,7 +70,8 @@ export function nextPendingStep(
   const candidates = names.filter((id) => {
     const member = members.find(({ name }) => name === id);
     const isWilling = member?.status === 'alive' && !member.tags.has(gossipTags.joinNonVoter);
-    return isWilling && !isVoter(configuration, id) && memberState(status, id) === 'healthy';
+    const isFit = isWilling && !isNewMember(member) && memberState(status, id) === 'healthy';
+    return isFit && !isVoter(configuration, id);
   });
   const [first] = candidates;
   if (first && votersOf(configuration).length + candidates.length >= faultTolerantVotersMin)

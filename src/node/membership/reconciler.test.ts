@@ -136,6 +136,25 @@ describe('invited nodes', () => {
     expect(world.deeds.slice(2)).toEqual(['PromoteMember n2', 'PromoteMember n3']);
   });
 
+  it('are not promoted while one of them may still stop for lack of memory', async () => {
+    invite('n2', 'n3');
+    world.servers = [
+      server('n1'),
+      ...['n2', 'n3'].map((id) => ({ ...server(id), suffrage: 'nonvoter' }) as const),
+    ];
+    world.run('n2');
+    world.members.set(
+      'n3',
+      buildGossipTags({ rpcAddress: 'n3:8400', joinToken: undefined, memory: 'new' }, []),
+    );
+    world.run('n4', 'token', true);
+    await until('a poll', () => world.changes.includes('stage n4') || undefined);
+    await until('the next poll', () => !world.tag('n4', 'join_nonvoter') || undefined);
+    expect(world.changes).toEqual(['stage n4']);
+    world.run('n3');
+    await pendingCount(0);
+  });
+
   it('are promoted by the next leader after a crash between the two promotions', async () => {
     invite('n2', 'n3');
     world.servers = [server('n1'), server('n2'), { ...server('n3'), suffrage: 'nonvoter' }];

@@ -43,6 +43,17 @@ export function checkStoreFits(memory: DetectedMemory, stored: Footprint): void 
   }
 }
 
+/** @throws CONFIG if `capacityBytes` is defined. Both sizes count keys and values, like the store's limit. */
+export function checkCapacity(
+  memory: DetectedMemory,
+  storeBytes: number,
+  capacityBytes: number | undefined,
+): void {
+  if (capacityBytes === undefined) return;
+  const message = `the store holds ${formatBytes(storeBytes)}, but this node's ${formatBytes(memory.bytes)} of memory supports only ${formatBytes(capacityBytes)}`;
+  throw new MokvError('CONFIG', message, { hint: `no data was lost; ${fixes[memory.source]}` });
+}
+
 function insufficientMemoryError(
   needed: string,
   bytes: number,

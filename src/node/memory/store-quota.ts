@@ -17,6 +17,8 @@ const limits = {
    * representative.
    */
   priorBytes: 1024 * 1024,
+  /** A node with this share of another's capacity is the same size. Identical machines report slightly different memory. */
+  sameSizeShare: 0.95,
 } as const;
 
 /** The size of a store or of a staged restore. */
@@ -44,6 +46,8 @@ export class StoreQuota {
   /** The known budgets of the other members. */
   others: readonly MemberBudget[] = [];
   own: MemberBudget;
+  /** Whether this node's own budget does not limit the store (membership/admission.ts). */
+  isExempt = false;
   readonly #store: () => QuotaStore;
   readonly #setting: number | undefined;
   #lastSmallest: Smallest | undefined;
@@ -63,6 +67,20 @@ export class StoreQuota {
   /** The maximum store size that fits in this node's memory, regardless of the configured limit. */
   get ownBytesMax(): number {
     return fittingBytes(this.#store(), this.own);
+  }
+
+  /**
+   * This node's capacity without clients if the store exceeds it, or undefined. A node as large as the smallest other
+   * member always suffices, so that a cluster with a full store can replace a machine.
+   */
+  get insufficientBytesMax(): number | undefined {
+    if (this.isSet || this.others.length === 0) return undefined;
+    const store = this.#store();
+    const capacityOf = (budget: MemberBudget): number =>
+      fittingBytes(store, withoutClients(budget));
+    const own = capacityOf(this.own);
+    const isSmallest = own < limits.sameSizeShare * Math.min(...this.others.map(capacityOf));
+    return isSmallest && store.bytes >= own ? own : undefined;
   }
 
   get isFull(): boolean {
@@ -182,8 +200,8 @@ export class StoreQuota {
     );
   }
 
-  #all(): MemberBudget[] {
-    return [this.own, ...this.others];
+  #all(): readonly MemberBudget[] {
+    return this.isExempt && this.others.length > 0 ? this.others : [this.own, ...this.others];
   }
 
   /** Computed once per log entry, because every write is checked against it. */
@@ -195,8 +213,8 @@ export class StoreQuota {
     const isSameStore = appliedIndex !== undefined && last?.appliedIndex === appliedIndex;
     if (isSameStore && last.own === own && last.others === others) return last;
     const measured = { bytes: store.bytes, footprint: store.footprint };
-    let smallest = { budget: this.own, bytes: fittingBytes(measured, this.own) };
-    for (const budget of this.others) {
+    let smallest = { budget: own, bytes: Number.POSITIVE_INFINITY };
+    for (const budget of this.#all()) {
       const bytes = fittingBytes(measured, budget);
       if (bytes < smallest.bytes) smallest = { budget, bytes };
     }

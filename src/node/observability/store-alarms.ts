@@ -12,12 +12,13 @@ const dropWarning =
 
 /**
  * Returns an alarm if the store is full or nearly full. Each node checks against its own limit and memory, so the
- * member with the least capacity raises the alarm first.
+ * member with the least capacity raises the alarm first. A node whose memory does not limit the store raises none.
  */
 export function storeAlarms(
   { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
   memory: DetectedMemory,
 ): Alarm[] {
+  if (quota.isExempt) return [];
   const { isSet, bytesMax, ownBytesMax } = quota;
   const usage = `the store holds ${formatBytes(bytes)}`;
   const settingAlarm = {

@@ -3,6 +3,7 @@ import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Trust } from '../kv/trust.ts';
 import type { ManagedNode } from '../managed/managed-node.ts';
+import type { Admission } from '../membership/admission.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
 import type { MemoryPool } from '../memory/pool.ts';
@@ -34,6 +35,8 @@ export interface StartNodeOptions {
   readonly reserve: DiskReserve;
   /** True if the node is not embedded, so all process memory belongs to it. */
   readonly ownsProcess?: boolean;
+  /** True for the replica of `mokv repl --join`, whose memory must not limit the cluster. */
+  readonly isTemporary?: boolean | undefined;
   /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
   readonly hasNewIdentity: boolean;
   /** Called on a fatal error, such as a disk failure or invariant violation. The node has already stopped serving. */
@@ -63,6 +66,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly reloads: (() => Promise<void>)[];
   /** The gossip pool. Unavailable until gossip has started. */
   readonly gossip: GossipAccess;
+  readonly admission: Admission;
 }
 
 /** A node's components once its replica is running. */

@@ -75,14 +75,14 @@ function abandonJoin({ gossip, onFailure }: BaseParts, reason: unknown): void {
 
 /**
  * Stops the node with a fatal error if an incoming snapshot would not fit in memory, even after dropping the current
- * store. A joining node also leaves the gossip pool.
+ * store. A joining node or a temporary replica also leaves the gossip pool.
  */
 function checkSnapshotFits(options: PeerTransportOptions, snapshot: Footprint): void {
   const { config, replica, onFailure } = options;
   try {
     checkStoreFits(config.memory, snapshot);
   } catch (error) {
-    if (replica().status().lastIndex === 0) abandonJoin(options, error);
+    if (options.isTemporary || replica().status().lastIndex === 0) abandonJoin(options, error);
     else onFailure(error);
     throw error;
   }

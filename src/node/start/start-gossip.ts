@@ -46,7 +46,10 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   const raft = () => replica.status();
   const status = raft();
   const isFounder = config.founders.includes(id);
-  const joinToken = status.isBlank ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
+  const { exemption } = parts.admission;
+  // A node that stopped while catching up asks again, so that the leader still promotes it.
+  const isJoining = status.isBlank || exemption === 'new';
+  const joinToken = isJoining ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
   const tags = {
     clientAddress: clientAddress === rpcAddress ? undefined : clientAddress,
     rpcAddress,
@@ -54,7 +57,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
-    memory: encodeMemoryTag(config, parts.node.quota.own),
+    memory: encodeMemoryTag(config, parts.node.quota.own, exemption),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({

@@ -15,6 +15,7 @@ import { Forwarding } from '../forwarding/forwarding.ts';
 import { decodeTrustChanges } from '../kv/commands/command-codec.ts';
 import { noTrust, type Trust, withTrustChange } from '../kv/trust.ts';
 import { ManagedNode } from '../managed/managed-node.ts';
+import { Admission } from '../membership/admission.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
@@ -146,7 +147,7 @@ async function startParts(
   });
   const comparison = await openConsistencyCheck(base, replica);
   shutdown.add(startTicking(monotonicMs, replica));
-  const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
+  const membership = createMembership(replica, transport, base);
   const node = createLocalNode(id, replica, changes, {
     ...base,
     clientAddressOf: clientAddresses(config, base.gossip),
@@ -187,12 +188,21 @@ async function startParts(
   });
   return {
     isReady: () => readiness.state().type === 'ready',
-    readiness: () => readiness.state(),
+    readiness: () => reportedReadiness(parts),
     hasLeader: () => replica.status().leader !== undefined,
     reload: () => administration.reload(),
     metrics: () => metrics.registry.metrics(),
     awaitSafeToStop: () => pod?.awaitSafeToStop(() => failure.reason() !== undefined),
   };
+}
+
+/** Keeps the REPL from running commands on a temporary replica that is about to stop for lack of memory. */
+function reportedReadiness({ readiness, admission, isTemporary }: NodeParts): ReadinessState {
+  const state = readiness.state();
+  const isUnchecked = state.type === 'ready' && isTemporary && admission.isPending;
+  return isUnchecked
+    ? { type: 'notReady', code: 'replaying', reason: 'checking that the store fits in memory' }
+    : state;
 }
 
 /**
@@ -224,7 +234,8 @@ async function openBase(
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
   const loggedTrust = readLoggedTrust(durable.entries);
-  return { base: { ...base, loggedTrust, managed: new ManagedNode(base) }, durable };
+  const admission = await Admission.open(base, durable);
+  return { base: { ...base, loggedTrust, admission, managed: new ManagedNode(base) }, durable };
 }
 
 function readLoggedTrust(entries: readonly Entry[]): Trust {
@@ -355,6 +366,18 @@ function logMemory(config: NodeConfig, log: Logger): void {
   if (fixed === undefined) return;
   const facts = { nodejs: process.version, fix: `install Node.js ${fixed} or later` };
   log.warn(facts, 'this Node.js version leaks memory with each TLS connection');
+}
+
+function createMembership(
+  replica: Replica,
+  transport: RaftTransport,
+  { gossip }: BaseParts,
+): MemberChanges {
+  return new MemberChanges(
+    replica,
+    (peer, term) => transport.probe(peer, term),
+    () => gossip.knownMembers,
+  );
 }
 
 function createQuota(

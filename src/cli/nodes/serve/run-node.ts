@@ -46,6 +46,7 @@ interface NodeRunOptions {
   readonly logFile: string | undefined;
   /** Whether this process has redeemed an invitation, so that the cluster's files are current. */
   readonly hasRedeemed: boolean;
+  readonly isTemporary: boolean | undefined;
   readonly onStarted: (node: RunningNode, logger: NodeLogger) => void;
   readonly onFailed: ((error: unknown) => Promise<void>) | undefined;
 }
@@ -89,7 +90,7 @@ export async function runNode(
 async function runUntilStopped(
   context: CommandContext,
   loaded: LoadedConfig,
-  { hasRedeemed, onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
+  { hasRedeemed, isTemporary, onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
 ): Promise<void> {
   const { signal } = context;
   const { log } = logger;
@@ -116,6 +117,7 @@ async function runUntilStopped(
     setStorageState('open');
     const start = startNode({
       ownsProcess: true,
+      isTemporary,
       config,
       logger,
       reserve,

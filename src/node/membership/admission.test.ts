@@ -1,0 +1,105 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { CapturedLog } from '../../../test/support/captured-log.ts';
+import { until } from '../../../test/support/poll.ts';
+import { loadConfig } from '../config/load-config.ts';
+import { fixedBudget } from '../memory/member-budget.ts';
+import { StoreQuota } from '../memory/store-quota.ts';
+import type { DurableState } from '../raft/persistence.ts';
+import type { RaftStatus } from '../raft/status.ts';
+import type { StoreSummary } from '../replica/store-summary.ts';
+import { Admission } from './admission.ts';
+
+const MiB = 1024 * 1024;
+let home: string;
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'mokv-admission-'));
+});
+
+afterEach(() => rm(home, { recursive: true }));
+
+/** Starts a node with a budget of 32 MiB. `term` is 0 for an empty disk. */
+async function start({ term = 0, isTemporary = false, otherMiB = 500, setting = -1 } = {}) {
+  const flags = { 'data-dir': home, 'memory-max': '256MiB' };
+  const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n2' });
+  const onFailure = vi.fn();
+  const withdraw = vi.fn(async () => undefined);
+  const admission = await Admission.open(
+    { config, isTemporary, gossip: { withdraw }, log: new CapturedLog(), onFailure },
+    { hardState: { term } } as DurableState,
+  );
+  const budget = (name: string, size: number) =>
+    fixedBudget(name, { bytes: size * MiB, heapBytes: MiB });
+  const update = (storeMiB: number, status: Partial<RaftStatus> = {}) => {
+    const bytes = storeMiB * MiB;
+    const store = { bytes, footprint: { bytes, heapBytes: 1, legacyBytes: bytes } };
+    const quota = new StoreQuota(() => store, budget('n2', 32), setting < 0 ? undefined : setting);
+    quota.others = [budget('n1', otherMiB)];
+    const caughtUp = { isBlank: false, lagMs: 0, configuration: { servers: [] } };
+    admission.update({ ...caughtUp, ...status } as RaftStatus, store as StoreSummary, quota);
+  };
+  return { admission, update, onFailure, withdraw };
+}
+
+const behind = { lagMs: undefined };
+
+it('a node is new, also after a restart, until it has caught up', async () => {
+  const first = await start();
+  first.update(40, behind);
+  expect(first.onFailure).not.toHaveBeenCalled();
+  const second = await start({ term: 1 });
+  expect(second.admission.exemption).toBe('new');
+  second.update(10);
+  expect(second.admission.exemption).toBeUndefined();
+  await until('the marker to go', () => !existsSync(join(home, 'catching-up')) || undefined);
+  const third = await start({ term: 1 });
+  third.update(40);
+  expect(third.admission.exemption).toBeUndefined();
+  expect(third.onFailure).not.toHaveBeenCalled();
+});
+
+it.each([
+  [40, {}, "the store holds 40.0 MiB, but this node's 256.0 MiB of memory supports only 32.0 MiB"],
+  [200, behind, 'the data needs more than 284.0 MiB of memory, but this node has only 256.0 MiB'],
+])('a new node stops with a store of %i MiB', async (storeMiB, status, message) => {
+  const { admission, update, onFailure, withdraw } = await start();
+  update(storeMiB, status);
+  expect(onFailure.mock.calls).toMatchObject([[{ code: 'CONFIG', message }]]);
+  expect(admission.exemption).toBe('new');
+  expect(withdraw).not.toHaveBeenCalled();
+});
+
+const voter = {
+  configuration: { servers: [{ id: 'n2', address: '', suffrage: 'voter' }] },
+} as const;
+
+it.each([
+  ['it is about as large as the smallest member', { otherMiB: 33 }, {}],
+  ['store-bytes-max is set', { setting: 0 }, {}],
+  ['it already votes', {}, voter],
+])('a new node accepts a store above its budget if %s', async (_, options, status) => {
+  const { admission, update, onFailure } = await start(options);
+  update(40, status);
+  expect(admission.exemption).toBeUndefined();
+  expect(onFailure).not.toHaveBeenCalled();
+});
+
+it('a voter that has lost its disk is new', async () => {
+  const { admission, update } = await start();
+  update(1, { ...voter, ...behind, isBlank: true });
+  expect(admission.exemption).toBe('new');
+});
+
+it('a temporary replica never counts, and leaves when the store outgrows it', async () => {
+  const { admission, update, onFailure, withdraw } = await start({ isTemporary: true });
+  update(10);
+  expect(admission).toMatchObject({ exemption: 'temporary', isPending: false });
+  expect(withdraw).not.toHaveBeenCalled();
+  update(40);
+  expect(withdraw).toHaveBeenCalled();
+  await until('the failure', () => onFailure.mock.calls[0]);
+});
