@@ -109,6 +109,14 @@ describe('joining', () => {
     expect(server.calls).toHaveLength(calls);
   });
 
+  it('remembers the host that it has reached before the advertised ones', async () => {
+    const machine = await newMachine();
+    const { token } = await invite(server, { addrs: [`localhost:${server.port}`] });
+    await joinCluster(machine.input(token));
+    const { members } = (await readManagedFile(machine.certDir)) ?? {};
+    expect(members).toEqual(['localhost:2', '127.0.0.1:2']);
+  });
+
   it('redeems and writes nothing in a dry run', async () => {
     const machine = await newMachine();
     const { token } = await invite(server, { replaces: 'n7' });

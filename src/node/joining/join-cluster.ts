@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import type { mokv } from '../../api/gen/messages.js';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError, withHint } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { readManagedFile } from '../config/managed-file.ts';
 import {
@@ -23,7 +22,7 @@ import {
   loadJoinerConfig,
 } from './joiner-config.ts';
 import { inspectPreviousNode, type JoinTarget, type PreviousNode } from './previous-node.ts';
-import { checkValidity, Redeemer } from './redeem-invitation.ts';
+import { checkValidity, type Redeemed, Redeemer } from './redeem-invitation.ts';
 
 export interface JoinInput extends JoinTarget {
   readonly load: ConfigLoader;
@@ -57,7 +56,7 @@ export async function joinCluster(input: JoinInput): Promise<readonly string[] |
   };
   await writeJoinFile(certDir, file);
   const redeemer = new Redeemer(input.token, input.signal);
-  const response = await redeemer
+  const redeemed = await redeemer
     .redeem({
       ...file,
       rpcAddr: formatHostPort(config.advertised.rpc),
@@ -69,7 +68,7 @@ export async function joinCluster(input: JoinInput): Promise<readonly string[] |
       if (earlier === undefined && !redeemer.mayBeRedeemed) await removeJoinFile(certDir);
       throw plan.previous.data === 'own' ? withRestartHint(error, config.nodeName) : error;
     });
-  const installation = await toInstallation(input, plan, response);
+  const installation = await toInstallation(input, plan, redeemed);
   await writeJoinFile(certDir, { ...file, installation });
   return install(certDir, installation);
 }
@@ -124,7 +123,7 @@ async function planJoin(
 async function toInstallation(
   { token }: JoinInput,
   { loaded, settings, previous }: JoinPlan,
-  response: mokv.v1.RedeemInvitationResponse,
+  { response, leaderHost }: Redeemed,
 ): Promise<Installation> {
   const { dataDir } = loaded.config;
   // A former member starts empty, because only an empty node asks to be added, and says whether it wants to vote.
@@ -152,9 +151,20 @@ async function toInstallation(
         ...(response.gossipKeys.length === 0 && { 'insecure-gossip': 'true' }),
         ...settings,
       },
-      members: response.seeds,
+      members: withReachedHost(response.seeds, leaderHost),
       invitation: token.certificate.serialNumber,
       invitedBy: token.addresses.map(formatHostPort),
     },
   };
+}
+
+/**
+ * Puts the only host that is known to work before the members' advertised gossip addresses. The response does not say
+ * which of the gossip ports is the leader's, but usually they are all the same.
+ */
+function withReachedHost(seeds: readonly string[], host: string): string[] {
+  const advertised = seeds.map(parseEndpoint);
+  const known = advertised.filter((seed) => seed.host === host);
+  const reached = known.length > 0 ? known : advertised.map(({ port }) => ({ host, port }));
+  return [...new Set([...reached, ...advertised].map(formatHostPort))];
 }

@@ -47,6 +47,12 @@ export function checkValidity({ certificate }: InvitationToken, now: Date): void
   }
 }
 
+export interface Redeemed {
+  readonly response: mokv.v1.RedeemInvitationResponse;
+  /** The host at which the leader responded, which may not be the one that it advertises. */
+  readonly leaderHost: string;
+}
+
 /** Redeems an invitation at the leader. The client library's routing is of no use here, because it needs a user. */
 export class Redeemer {
   /** Whether a request was lost in flight, so that the cluster may have bound the invitation to this attempt. */
@@ -60,9 +66,7 @@ export class Redeemer {
   }
 
   /** Rejects with CONFIG if the cluster refuses, and with UNAVAILABLE if no leader responds. */
-  async redeem(
-    request: mokv.v1.IRedeemInvitationRequest,
-  ): Promise<mokv.v1.RedeemInvitationResponse> {
+  async redeem(request: mokv.v1.IRedeemInvitationRequest): Promise<Redeemed> {
     const deadlineMs = performance.now() + limits.retryMs;
     const addresses = new Set(this.#token.addresses.map(formatHostPort));
     for (;;) {
@@ -70,7 +74,8 @@ export class Redeemer {
       // Iterating over a Set also visits the leader addresses that are added during the loop.
       for (const address of addresses) {
         const result = await this.#call(address, request);
-        if (!(result instanceof MokvError)) return result;
+        if (!(result instanceof MokvError))
+          return { response: result, leaderHost: parseEndpoint(address).host };
         failures.push(result);
         addresses.add(result.metadata.leader_addr || address);
       }
