@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { advertisedValues, chooseAddress } from './advertised-addresses.ts';
+import { advertisedValues, chooseAddress, suggestBindAddress } from './advertised-addresses.ts';
 import { loadConfig } from './load-config.ts';
 import { advertisedAddressRule } from './value-rules.ts';
 
@@ -24,6 +24,26 @@ it('advertises the bind address by default', () => {
 
 it.each(['0.0.0.0', '::'])('advertises a local address instead of %s', (bound) => {
   expect(valuesOf(bound, 8401)).toEqual(['10.0.0.5 8401', '10.0.0.5 8400', '10.0.0.5 8400']);
+});
+
+it.each([
+  [{}, ['gossip', 'rpc', 'clients']],
+  [{ 'advertise-client-addr': 'lb' }, ['gossip', 'rpc']],
+  [{ 'advertise-rpc-addr': 'n1.lan' }, ['gossip']],
+  [{ 'advertise-addr': '10.0.0.9' }, []],
+  [{ 'bind-addr': '127.0.0.1:8401' }, []],
+])('detects only the addresses that %o leaves open', async (given, detected) => {
+  const flags = { 'bind-addr': '0.0.0.0:8401', ...given };
+  const { config } = await loadConfig({ flags, env: {}, home: '/none', cwd: '/', hostname: 'n1' });
+  expect(config.detected).toEqual(detected);
+});
+
+it.each([
+  ['10.0.0.5', '0.0.0.0:8401'],
+  ['::1', '0.0.0.0:8401'],
+  ['fd00::5', '"[::]:8401"'],
+])('suggests a bind-addr that covers %s', (own, suggestion) => {
+  expect(suggestBindAddress(8401, own)).toBe(suggestion);
 });
 
 it('derives unset addresses from the configured ones', () => {

@@ -23,6 +23,13 @@ export interface AdvertisedValues {
   readonly 'advertise-client-addr': HostPort;
 }
 
+/** The setting behind each field of `NodeConfig.advertised`. */
+export const advertisedKeys = {
+  gossip: 'advertise-addr',
+  rpc: 'advertise-rpc-addr',
+  clients: 'advertise-client-addr',
+} as const;
+
 type ConfiguredAddresses = {
   readonly [Name in keyof AdvertisedValues]: AdvertisedAddress | undefined;
 } & {
@@ -53,6 +60,13 @@ export function advertisedValues(
     'advertise-rpc-addr': rpc,
     'advertise-client-addr': withDefaultPort(values['advertise-client-addr'] ?? rpc, rpc.port),
   };
+}
+
+/** Lists the advertised addresses that `advertisedValues` derives from one of the machine's addresses. */
+export function detectedAddresses(values: ConfiguredAddresses): (keyof typeof advertisedKeys)[] {
+  if (!isWildcardAddress(values['bind-addr'].host) || values['advertise-addr']) return [];
+  if (values['advertise-rpc-addr']) return ['gossip'];
+  return values['advertise-client-addr'] ? ['gossip', 'rpc'] : ['gossip', 'rpc', 'clients'];
 }
 
 function withDefaultPort(
@@ -98,9 +112,14 @@ export function detectLocalAddress(bound: string): string | undefined {
   return chooseAddress(networkInterfaces(), routes, bound);
 }
 
+/** Returns the bind-addr that opens a node to this machine's network, quoted for a shell. */
+export function suggestBindAddress(port: number, own = detectLocalAddress('::')): string {
+  return own === undefined || isIPv4(own) || isLoopback(own) ? `0.0.0.0:${port}` : `"[::]:${port}"`;
+}
+
 /**
- * Returns the local address of the route to the first remote IP address that has a route. On a machine with several
- * networks, that is the address the host can reach. Connecting a UDP socket sends no packets.
+ * Returns the local address of the route to the first remote IP address that has a route. This is only a guess, because
+ * a default route matches any address. Connecting a UDP socket sends no packets.
  */
 export async function localAddressToward(hosts: readonly string[]): Promise<string | undefined> {
   for (const host of hosts.filter((one) => isIP(one) !== 0 && !isLoopback(one))) {

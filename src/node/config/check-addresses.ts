@@ -1,10 +1,10 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { type HostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
+import { type HostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { listenError } from '../../shared/net/listen.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { debianHostnameAddress } from './advertised-addresses.ts';
+import { debianHostnameAddress, suggestBindAddress } from './advertised-addresses.ts';
 import { withConfigSource } from './error-source.ts';
 import type { LoadedConfig } from './load-config.ts';
 import { seedsOf } from './node-config.ts';
@@ -27,7 +27,7 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
   if (bound === debianHostnameAddress && bindAddress.host !== bound) {
     const warning =
       `bind-addr: /etc/hosts maps ${bindAddress.host} to ${bound}, which other machines cannot reach; ` +
-      `use 0.0.0.0:${bindAddress.port} to listen on all interfaces`;
+      `use ${suggestBindAddress(bindAddress.port)} to listen on all interfaces`;
     log.warn({ warning }, 'address');
   }
   const { gossip, rpc } = loaded.config.advertised;
@@ -35,26 +35,25 @@ export async function checkAddresses(loaded: LoadedConfig, log: Logger): Promise
     const warning = `advertise-addr: ${gossip.port} is the RPC port, so gossip cannot reach this node; omit the port`;
     log.warn({ warning }, 'address');
   }
-  if (isNetworkNotReady(loaded)) withConfigSource(loaded, ['bind-addr'])(noNetworkError());
+  if (isNetworkNotReady(loaded)) withConfigSource(loaded, ['bind-addr'])(noNetworkError(loaded));
 }
 
 /**
  * Whether the node appears to have started before the network was up: it joins remote nodes, but auto-detected a
- * loopback address for itself. It would keep advertising that address until restarted.
+ * loopback address for itself. Other nodes would take that address for their own.
  */
-function isNetworkNotReady({ config, sources }: LoadedConfig): boolean {
-  const isChosen =
-    isWildcardAddress(config.bindAddress.host) && sources['advertise-addr'].type === 'default';
+function isNetworkNotReady({ config }: LoadedConfig): boolean {
   const joinsOthers = seedsOf(config).some(({ host }) => !isLoopback(host));
-  return isChosen && joinsOthers && isLoopback(config.advertised.gossip.host);
+  return config.detected.length > 0 && joinsOthers && isLoopback(config.advertised.gossip.host);
 }
 
-function noNetworkError(): MokvError {
+function noNetworkError({ config }: LoadedConfig): MokvError {
+  const bindAddress = suggestBindAddress(config.bindAddress.port);
   return new MokvError(
     'UNAVAILABLE',
     'this machine does not have an address reachable by other nodes yet',
     {
-      hint: 'start the node when the network is up, or set advertise-addr',
+      hint: `start the node with --bind-addr ${bindAddress} when the network is up, or set advertise-addr`,
     },
   );
 }

@@ -32,10 +32,10 @@ describe('loadConfig without a file', () => {
         rpc: { host: '127.0.0.1', port: 8400 },
         clients: { host: '127.0.0.1', port: 8400 },
       },
+      detected: [],
       startJoinAddresses: [],
       bootstrap: true,
       founders: [],
-      setAside: undefined,
       nonVoter: false,
       security: {
         acl: {

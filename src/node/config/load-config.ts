@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { computeBudget, computeStateLimits } from '../memory/budget.ts';
 import { detectMemory } from '../memory/detect-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
-import { advertisedValues, localAddressToward } from './advertised-addresses.ts';
+import { advertisedValues, detectedAddresses, localAddressToward } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { rejectConflicts } from './config-conflicts.ts';
 import { readConfigFile } from './config-file.ts';
@@ -181,7 +181,7 @@ function assemble(
   );
   const values = { ...written, ...advertised, 'audit-file': auditFile };
   const sources = pick('source') as ConfigSources;
-  const config = toNodeConfig(values, sources, memory);
+  const config = toNodeConfig(values, sources, { memory, detected: detectedAddresses(written) });
   rejectConflicts(config, values, sources);
   const untouched = securityKeys.every((key) => sources[key].type === 'default');
   const mayProvision = isStandalone && untouched && config.security !== undefined;

@@ -62,13 +62,15 @@ export interface NodeConfig {
   readonly bindAddress: HostPort;
   /** Listen address for client and Raft traffic: the bind-addr host with rpc-port. */
   readonly rpcAddress: HostPort;
-  /** Addresses advertised to peers and clients. */
+  /** Addresses advertised to peers and clients. Don't cache them, because the `detected` ones change at run time. */
   readonly advertised: {
-    readonly gossip: HostPort;
+    gossip: HostPort;
     /** RPC address for peers. */
-    readonly rpc: HostPort;
-    readonly clients: HostPort;
+    rpc: HostPort;
+    clients: HostPort;
   };
+  /** The advertised addresses whose host no setting determines. Only membership/own-address.ts changes them. */
+  readonly detected: readonly (keyof NodeConfig['advertised'])[];
   /** Gossip addresses of members to join. */
   readonly startJoinAddresses: readonly HostPort[];
   readonly bootstrap: boolean;
@@ -131,7 +133,7 @@ export type ConfigValues = Omit<ParsedValues, keyof AdvertisedValues> & Advertis
 export function toNodeConfig(
   values: ConfigValues,
   sources: ConfigSources,
-  memory: NodeConfig['memory'],
+  { memory, detected }: Pick<NodeConfig, 'memory' | 'detected'>,
 ): NodeConfig {
   const metricsPort = values['metrics-port'];
   return {
@@ -144,6 +146,7 @@ export function toNodeConfig(
       rpc: values['advertise-rpc-addr'],
       clients: values['advertise-client-addr'],
     },
+    detected,
     startJoinAddresses: values['start-join-addrs'],
     // With `set-aside`, the node archives its old data in order to join another cluster, so it must not bootstrap a new
     // one.

@@ -7,7 +7,7 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { advertisedEndpoint, resolveEndpoints, toEndpoint } from './addresses.ts';
-import { encodeMessage } from './core/codec/memberlist-codec.ts';
+import { encodeMessage, isAck } from './core/codec/memberlist-codec.ts';
 import { Gossip } from './core/gossip.ts';
 import type { Endpoint, UserEvent } from './core/messages.ts';
 import type {
@@ -31,12 +31,14 @@ import {
 } from './key-queries.ts';
 import { followSeed } from './seeds.ts';
 import { type OpenedSnapshot, openSerfSnapshot } from './serf-snapshot.ts';
+import type { Contact } from './transport/contact.ts';
 import {
   bindGossipSockets,
   type GossipSockets,
   GossipTransport,
   type GossipTransportStats,
 } from './transport/gossip-transport.ts';
+import { formatIp } from './transport/ip-address.ts';
 import { packetOverheadBytes } from './transport/packet.ts';
 
 const limits = {
@@ -64,6 +66,7 @@ export interface GossipNodeOptions {
   readonly snapshotFile: string | undefined;
   readonly log: Logger;
   onEvent(event: GossipEvent): void;
+  onContact?(contact: Contact): void;
   /** Called on an invariant violation. The node must stop. */
   onFailure(error: unknown): void;
 }
@@ -161,6 +164,7 @@ export class GossipNode {
             this.#input((now) => this.#gossip.servePushPull(request, now)),
           pingReceived: (ping) => this.#gossip.serveTcpPing(ping),
           userReceived: (user, from) => this.#messagesReceived(from, [encodeMessage(user)]),
+          contacted: (contact) => this.#contacted(contact),
         },
         onEvent: (event) => this.#log.transportEvent(event),
       },
@@ -227,6 +231,11 @@ export class GossipNode {
     this.setTags(this.#tags);
   }
 
+  /** Changes the advertised address. The host must be an IP address. */
+  moveTo(address: HostPort): void {
+    this.#guardedInput((now) => this.#gossip.moveTo(toEndpoint(address), now));
+  }
+
   /** Marks a failed member as left. With `prune`, also removes it immediately. */
   forceLeave(name: string, prune: boolean): void {
     this.#input((now) => this.#gossip.forceLeave(name, { prune }, now));
@@ -286,9 +295,18 @@ export class GossipNode {
   }
 
   #messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void {
+    if (messages.some(isAck))
+      this.#contacted({ remoteHost: formatIp(from.address), remotePort: from.port });
     this.#guardedInput((now) => {
       for (const message of messages) this.#gossip.receive(from, message, now);
     });
+  }
+
+  #contacted(contact: Contact): void {
+    // A member can advertise an address that this machine has too, such as a VM's NAT address.
+    const isSelf =
+      contact.remoteHost === contact.localHost && contact.remotePort === this.address.port;
+    if (!isSelf) this.#options.onContact?.(contact);
   }
 
   /**

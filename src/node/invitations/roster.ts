@@ -7,6 +7,7 @@ import {
   isWildcardAddress,
   parseEndpoint,
 } from '../../shared/net/host-port.ts';
+import { suggestBindAddress } from '../config/advertised-addresses.ts';
 import { gossipTags } from '../membership/reconcile-steps.ts';
 import { type Server, serverOf } from '../raft/membership/configuration.ts';
 import { poll } from '../runtime/poll.ts';
@@ -78,7 +79,7 @@ export class Roster {
         'CONDITION_FAILED',
         `${name} would advertise ${loopback}, which other machines cannot reach`,
         {
-          hint: `pass --bind-addr 0.0.0.0:${parseEndpoint(gossipAddress).port}, with this machine's network address in --advertise-addr`,
+          hint: `pass --bind-addr ${suggestBindAddress(parseEndpoint(gossipAddress).port)}, with this machine's network address in --advertise-addr`,
         },
       );
     }
@@ -129,7 +130,7 @@ export class Roster {
       'CONDITION_FAILED',
       `other machines cannot reach ${id} at the loopback address ${this.#ownAddress}`,
       {
-        hint: `restart it with 'mokv serve --bind-addr 0.0.0.0:${port}'; to try a second node on this machine, run 'mokv invite --address ${this.#ownAddress}'`,
+        hint: `restart it with 'mokv serve --bind-addr ${suggestBindAddress(port)}'; to try a second node on this machine, run 'mokv invite --address ${this.#ownAddress}'`,
       },
     );
   }

@@ -59,7 +59,7 @@ it('forgets an address only when it knows all members', async () => {
     return (await stored())?.members;
   };
   await after('127.0.0.2:1', true);
-  expect(await after('127.0.0.3:1', false)).toEqual(['127.0.0.3:1', '127.0.0.2:1']);
+  expect(await after('127.0.0.3:1', false)).toEqual(['127.0.0.2:1', '127.0.0.3:1']);
   expect(await after('127.0.0.3:1', true)).toEqual(['127.0.0.3:1']);
 });
 

@@ -24,6 +24,11 @@ import {
 } from './managed-directory.ts';
 import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
 
+const limits = {
+  /** While a member is unreachable, new addresses are added to the remembered ones. */
+  membersMax: 64,
+} as const;
+
 export interface ManagedNodeOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
@@ -32,10 +37,10 @@ export interface ManagedNodeOptions {
 }
 
 /** What the running node knows about its cluster. */
-export interface ClusterFacts extends Pick<RenewalInput, 'isRevoked'> {
+export interface ClusterFacts extends Pick<RenewalInput, 'isRevoked' | 'advertisedHost'> {
   /** The other members' gossip addresses. */
   readonly members: readonly string[];
-  /** Whether `members` is known to list all of them, so that other remembered addresses can be dropped. */
+  /** Whether `members` lists all of them at addresses that have worked, so that other addresses can be dropped. */
   readonly isComplete: boolean;
   readonly hasCluster: boolean;
 }
@@ -159,7 +164,9 @@ export class ManagedNode {
       if (!remembers) return isStart && this.#isManaged ? trialEndpoint(config, managed) : {};
       return {
         settings: this.#mergeSettings(managed, file),
-        members: [...new Set([...members, ...(isComplete ? [] : file.members)])],
+        members: isComplete
+          ? members
+          : [...new Set([...file.members, ...members])].slice(-limits.membersMax),
         invitedBy: hasCluster ? [] : file.invitedBy,
         mayBootstrap: file.mayBootstrap && !hasCluster,
         hadData: file.hadData || hasCluster,

@@ -22,6 +22,7 @@ import {
 import { splitList } from '../config/check-value.ts';
 import { isRemembering, type ManagedFile, updateManagedFile } from '../config/managed-file.ts';
 import type { ManagedConfig } from '../config/node-config.ts';
+import { isCertificateHost } from '../config/value-rules.ts';
 import type { Logger } from '../runtime/logger.ts';
 
 // Modules that need the X.509 library are imported lazily, because most checks find nothing to sign.
@@ -41,6 +42,8 @@ export interface RenewalInput {
   readonly now: Date;
   /** Whether the cluster has revoked a client certificate. Unknown before the store is loaded. */
   readonly isRevoked?: (certificate: X509Certificate) => boolean;
+  /** The running node's current address, which the machine may not have had at startup. */
+  readonly advertisedHost?: string;
 }
 
 export interface DuePair {
@@ -116,8 +119,16 @@ export async function reissue(
 }
 
 /** The names that the server certificate needs, apart from the loopback names that every certificate has. */
-export function wantedHosts({ managed, file }: Pick<RenewalInput, 'managed' | 'file'>): string[] {
-  const hosts = [...managed.hosts, ...splitList(file.settings['tls-hosts'] ?? [])];
+export function wantedHosts({
+  managed,
+  file,
+  advertisedHost = '',
+}: Pick<RenewalInput, 'managed' | 'file' | 'advertisedHost'>): string[] {
+  const hosts = [
+    ...managed.hosts,
+    ...[advertisedHost].filter(isCertificateHost),
+    ...splitList(file.settings['tls-hosts'] ?? []),
+  ];
   const canonical = new Set(hosts.map((host) => toSubjectAltName(host).value));
   return [...canonical].filter((host) => !builtInProfiles.server.hosts.includes(host));
 }

@@ -1,9 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent, Member } from '../gossip/core/output.ts';
 import type { GossipNode } from '../gossip/gossip-node.ts';
+import type { Contact } from '../gossip/transport/contact.ts';
 import { formatEndpoint } from '../gossip/transport/ip-address.ts';
 import { poll } from '../runtime/poll.ts';
 import type {
@@ -32,6 +34,9 @@ export class GossipAccess implements GossipOperations {
   readonly #onLeft: () => void;
   readonly #listeners = new Set<PoolListener<PoolChange>>();
   readonly #eventListeners = new Set<(event: GossipEvent) => void>();
+  readonly #contactListeners = new Set<(contact: Contact) => void>();
+  /** The members' current gossip addresses at which they have responded to this node. */
+  #reached = new Set<string>();
   #opened: OpenPool | undefined;
   #leaving: Promise<void> | undefined;
 
@@ -43,6 +48,10 @@ export class GossipAccess implements GossipOperations {
 
   open(opened: OpenPool): void {
     this.#opened = opened;
+  }
+
+  get isOpen(): boolean {
+    return this.#opened !== undefined;
   }
 
   close(): void {
@@ -58,6 +67,28 @@ export class GossipAccess implements GossipOperations {
     const change = this.#toPoolChange(event);
     if (change === undefined) return;
     for (const listener of this.#listeners) listener.received(change);
+  }
+
+  /** Must be called for every contact with a member. */
+  onContact(contact: Contact): void {
+    for (const listener of this.#contactListeners) listener(contact);
+    const { remoteHost: host, remotePort: port } = contact;
+    if (port === undefined) return;
+    const address = formatHostPort({ host, port });
+    if (this.#reached.has(address)) return;
+    const current = this.knownMembers.map(formatEndpoint);
+    this.#reached = new Set(current.filter((one) => one === address || this.#reached.has(one)));
+  }
+
+  /** @returns a function that removes the listener. */
+  listenForContacts(listener: (contact: Contact) => void): () => void {
+    this.#contactListeners.add(listener);
+    return () => void this.#contactListeners.delete(listener);
+  }
+
+  /** Whether a member has responded at this gossip address since this node started. */
+  hasReached(address: string): boolean {
+    return this.#reached.has(address);
   }
 
   /** @returns a function that removes the listener. */
@@ -154,6 +185,14 @@ export class GossipAccess implements GossipOperations {
   /** No-op while leaving, because a tag update would announce the node as alive. */
   setTag(name: string, value: string): void {
     if (this.#leaving === undefined) this.#pool.setTag(name, value);
+  }
+
+  /** Advertises new addresses. No-op while leaving. */
+  advertise({ gossip, rpc, clients }: NodeConfig['advertised']): void {
+    const [rpcAddress, clientAddress] = [formatHostPort(rpc), formatHostPort(clients)];
+    this.setTag(gossipTags.rpcAddress, rpcAddress);
+    if (clientAddress !== rpcAddress) this.setTag(gossipTags.clientAddress, clientAddress);
+    this.#pool.moveTo(gossip);
   }
 
   sendEvent(name: string, payload: Uint8Array): void {

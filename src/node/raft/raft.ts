@@ -22,7 +22,7 @@ import {
   configurationAfter,
   type IndexedConfiguration,
 } from './membership/membership.ts';
-import { onAddressProbed, type ProbeResult } from './membership/relocation.ts';
+import { changeAddress, onAddressProbed, type ProbeResult } from './membership/relocation.ts';
 import { expulsion, removedMembersAt } from './membership/removed-members.ts';
 import type { InstallSnapshot, RaftMessage } from './messages.ts';
 import type { Leader, Output, Proposed, RaftRejection } from './output.ts';
@@ -121,6 +121,11 @@ export class Raft {
   addressProbed(address: string, answer: ProbeResult, now: number): void {
     advanceClock(this.#state, now);
     onAddressProbed(this.#state, address, answer);
+  }
+
+  /** Reports that this node now advertises another RPC address. */
+  addressChanged(address: string): void {
+    changeAddress(this.#state, address);
   }
 
   /** Reports that this request will get no response. */

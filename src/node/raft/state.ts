@@ -17,7 +17,7 @@ import type { RaftSettings } from './settings.ts';
  */
 export interface RaftState {
   readonly id: ServerId;
-  readonly address: string;
+  address: string;
   /**
    * The addresses this node treats as its own: `address`, its aliases, and old addresses where no node responds
    * (membership/relocation.ts).

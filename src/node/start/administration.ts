@@ -1,5 +1,7 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { logLevels } from '../observability/logger.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import { Interval } from '../runtime/interval.ts';
@@ -72,7 +74,10 @@ export class Administration implements NodeAdministration {
   }
 
   async facts(): Promise<NodeFacts> {
-    const { configuration, certificates, managed } = this.#parts;
+    const { config, certificates, managed } = this.#parts;
+    const configuration = { ...this.#parts.configuration };
+    for (const name of config.detected)
+      configuration[advertisedKeys[name]] = formatHostPort(config.advertised[name]);
     if (certificates === undefined) return { configuration, certificates: [] };
     const { connected } = certificates.server;
     return { configuration, certificates: certificateInfos(certificates, managed), connected };

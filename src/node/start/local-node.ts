@@ -173,9 +173,10 @@ export function clientAddresses(
   { nodeName, advertised }: Pick<NodeConfig, 'nodeName' | 'advertised'>,
   pool: Pick<GossipAccess, 'clientAddressOf' | 'rpcAddressOf'>,
 ): LocalNode['clientAddressOf'] {
-  const own = formatHostPort(advertised.clients);
   return ({ id, address }) =>
-    id === nodeName ? own : (pool.clientAddressOf(id) ?? pool.rpcAddressOf(id) ?? address);
+    id === nodeName
+      ? formatHostPort(advertised.clients)
+      : (pool.clientAddressOf(id) ?? pool.rpcAddressOf(id) ?? address);
 }
 
 /** Broadcasts state machine changes to listeners. */

@@ -36,8 +36,12 @@ export function startPeerTransport(
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
   const transport: RaftTransport = new RaftTransport({
     id: config.nodeName,
-    address: formatHostPort(config.advertised.rpc),
-    gossipAddress: formatHostPort(config.advertised.gossip),
+    get address() {
+      return formatHostPort(config.advertised.rpc);
+    },
+    get gossipAddress() {
+      return formatHostPort(config.advertised.gossip);
+    },
     settings: {
       get rpcTimeoutMs() {
         return replica().settings.rpcTimeoutMs;

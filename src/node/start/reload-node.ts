@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../shared/errors.ts';
+import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { configKeyNames } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeLogger } from '../observability/logger.ts';
@@ -24,8 +25,15 @@ export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptio
   try {
     const next = await withConfigurationFile('the configuration file', load);
     logger.level = next.config.logLevel;
+    // The running node keeps these current itself.
+    const detected: string[] = loaded.config.detected
+      .filter((name) => next.config.detected.includes(name))
+      .map((name) => advertisedKeys[name]);
     const keys = configKeyNames.filter(
-      (key) => key !== 'log-level' && !isDeepStrictEqual(loaded.values[key], next.values[key]),
+      (key) =>
+        key !== 'log-level' &&
+        !detected.includes(key) &&
+        !isDeepStrictEqual(loaded.values[key], next.values[key]),
     );
     if (keys.length > 0) log.warn({ keys }, 'changed, and in force after a restart only');
   } catch (error) {

@@ -75,6 +75,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
       pod?.onEvent(event);
       stopOnNameConflict(event, id, onFailure);
     },
+    onContact: (contact) => gossip.onContact(contact),
     onFailure,
   });
   shutdown.addWriter(() => pool.stop());

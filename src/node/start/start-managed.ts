@@ -58,14 +58,17 @@ function readClusterFacts({ config, node, replica, gossip, readiness }: NodePart
   const known = gossip
     .members()
     .filter(({ name, status }) => ids.includes(name) || status === 'alive');
+  const members = known
+    .filter(({ name }) => name !== config.nodeName)
+    .map(({ address }) => address)
+    .sort();
   return {
-    members: known
-      .filter(({ name }) => name !== config.nodeName)
-      .map(({ address }) => address)
-      .sort(),
+    members,
     isComplete:
       readiness.state().type === 'ready' &&
-      ids.every((id) => known.some(({ name }) => name === id)),
+      ids.every((id) => known.some(({ name }) => name === id)) &&
+      members.every((address) => gossip.hasReached(address)),
+    advertisedHost: config.advertised.gossip.host,
     hasCluster: term > 0 && readiness.hasCaughtUp,
     isRevoked: (certificate) =>
       findRevocation(node.subjects, 'root', certificate.toLegacyObject()) !== undefined,

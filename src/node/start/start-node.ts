@@ -63,6 +63,7 @@ import { startManaged } from './start-managed.ts';
 import { startServices } from './start-services.ts';
 import { openConsistencyCheck, startVerification } from './start-verification.ts';
 import { StopBudget, stopLimits } from './stop-budget.ts';
+import { trackOwnAddress } from './track-own-address.ts';
 
 export interface RunningNode {
   /** Whether the node has a leader and has caught up, so that it can serve reads and writes. */
@@ -257,12 +258,15 @@ interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {
 async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Replica> {
   const { config, log, storage, durable, transport, observer, failure, reserve } = parts;
   const pacer = new Pacer();
+  const store = await loadFittingStore(parts, durable);
+  // Create the Raft core only after the store has loaded. Otherwise, the load time would be counted toward its first
+  // disk write, which would look hung.
+  const raft = createRaft(config, durable);
+  trackOwnAddress(shutdown, parts, raft);
   const replica: Replica = new Replica({
     id: config.nodeName,
-    store: await loadFittingStore(parts, durable),
-    // Create the Raft core only after the store has loaded. Otherwise, the load time would be counted toward its first
-    // disk write, which would look hung.
-    raft: createRaft(config, durable),
+    store,
+    raft,
     memory: parts.memory,
     snapshotLimits: snapshotLimitsOf(parts.memory),
     ports: {

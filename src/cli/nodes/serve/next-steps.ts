@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { suggestBindAddress } from '../../../node/config/advertised-addresses.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { readManagedFile } from '../../../node/config/managed-file.ts';
 import { localEndpoint } from '../../../node/managed/managed-directory.ts';
@@ -105,7 +106,7 @@ async function formatInviteStep(
   if (managed === undefined || managed.exclusion !== undefined) return '';
   if (!(await readManagedFile(managed.directory).catch(ignoreMokvError))) return '';
   const restart = isLoopback(bindAddress.host)
-    ? `restart with --bind-addr 0.0.0.0:${bindAddress.port} and `
+    ? `restart with --bind-addr ${suggestBindAddress(bindAddress.port)} and `
     : '';
   return `To add a machine, ${restart}run: ${mokv} invite\n\n`;
 }

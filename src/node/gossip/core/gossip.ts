@@ -45,6 +45,7 @@ import {
 } from './serf/join.ts';
 import { announceStop, beginLeave, continueLeave, forceLeave } from './serf/leave.ts';
 import { memberUpdated, reapMembers, toMember } from './serf/members.ts';
+import { moveTo } from './serf/move.ts';
 import { finishVote, repeatClaim } from './serf/name-conflict.ts';
 import { closeQuery, keyQueries, type QueryRequest, startQuery } from './serf/queries.ts';
 import { expireQueries, respond, respondKeys } from './serf/query-responses.ts';
@@ -161,6 +162,12 @@ export class Gossip {
     raiseIncarnation(state, self.incarnation);
     memberUpdated(state, self);
     broadcastSelf(state);
+  }
+
+  /** Changes this node's advertised endpoint. */
+  moveTo(endpoint: Endpoint, now: number): void {
+    advanceClock(this.#state, now);
+    moveTo(this.#state, endpoint);
   }
 
   /** Sends an event to all members, including this node. Throws INVALID_ARGUMENT if the event is too large. */

@@ -77,6 +77,7 @@ export function initialState(options: GossipOptions): GossipState {
     nextOpenQueryId: 1,
     ownQueries: new Map(),
     nameConflict: undefined,
+    formerEndpoints: [],
     coordinates: new CoordinateClient(random),
   };
   state.timers.pushPullAt = now + random() * pushPullIntervalMs(state);

@@ -49,6 +49,8 @@ export interface GossipState {
   readonly ownQueries: Map<number, OwnQuery>;
   /** Set while another address claims this node's name (serf/name-conflict.ts). */
   nameConflict: NameConflict | undefined;
+  /** The endpoints that this process has moved from, each with its last incarnation there (serf/move.ts). */
+  formerEndpoints: readonly Pick<NodeState, 'endpoint' | 'incarnation'>[];
   readonly coordinates: CoordinateClient;
 }
 

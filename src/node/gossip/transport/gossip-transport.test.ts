@@ -8,6 +8,7 @@ import { stallProofClockForFile } from '../../../../test/support/stall-proof-clo
 import { encodeMessage } from '../core/codec/memberlist-codec.ts';
 import { encodePushPull } from '../core/codec/push-pull-codec.ts';
 import type { Endpoint, PushPull } from '../core/messages.ts';
+import type { Contact } from './contact.ts';
 import {
   bindGossipSockets,
   type DropReason,
@@ -50,6 +51,7 @@ interface Peer {
   readonly messages: string[];
   readonly requests: PushPull[];
   readonly events: GossipTransportEvent[];
+  readonly contacts: Contact[];
 }
 
 const peers: Peer[] = [];
@@ -64,6 +66,7 @@ async function start(keyring: Keyring | undefined, tcpTimeoutMs = 5000): Promise
   const messages: string[] = [];
   const requests: PushPull[] = [];
   const events: GossipTransportEvent[] = [];
+  const contacts: Contact[] = [];
   const keep = (list: readonly Uint8Array[]) =>
     messages.push(...list.map((one) => Buffer.from(one).toString('hex')));
   const transport = new GossipTransport(
@@ -79,13 +82,14 @@ async function start(keyring: Keyring | undefined, tcpTimeoutMs = 5000): Promise
         pingReceived: ({ seqNo, node }) =>
           node === 'server' ? { type: 'ackResp', seqNo, payload: none } : undefined,
         userReceived: (user) => keep([encodeMessage(user)]),
+        contacted: (contact) => contacts.push(contact),
       },
       onEvent: (event) => events.push(event),
     },
     bound,
   );
   const at = { address: localhost, port: bound.address.port };
-  const peer = { transport, at, messages, requests, events };
+  const peer = { transport, at, messages, requests, events, contacts };
   peers.push(peer);
   return peer;
 }
@@ -131,6 +135,17 @@ async function answerTo(peer: Peer, request: Uint8Array): Promise<Buffer> {
 }
 
 describe('GossipTransport', () => {
+  it('reports both ends of an exchange, but only if the peer has the key', async () => {
+    const [one, two] = [await start(encrypted(keyOne)), await start(encrypted(keyOne))];
+    const outsider = await start(plain);
+    await expect(syncWith(outsider, two)).rejects.toThrow();
+    await syncWith(one, two);
+    const hosts = { remoteHost: '127.0.0.1', localHost: '127.0.0.1' };
+    expect(one.contacts).toEqual([{ ...hosts, remotePort: two.at.port }]);
+    expect(two.contacts).toEqual([hosts]);
+    expect(outsider.contacts).toEqual([]);
+  });
+
   it.each([
     ['plain', () => plain],
     ['encrypted', () => encrypted(keyOne)],

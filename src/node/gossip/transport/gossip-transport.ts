@@ -103,6 +103,7 @@ export class GossipTransport {
       keyring: this.#options.keyring,
       localAddress: isWildcardAddress(host) ? undefined : host,
       signal: this.#closing.signal,
+      onContact: (contact) => this.#options.receiver.contacted(contact),
     });
   }
 

@@ -3,6 +3,7 @@ import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Exchange, ExchangeResponse } from '../core/output.ts';
+import { type Contact, contactOf } from './contact.ts';
 import { formatIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
 import { receiveFrame } from './stream-framer.ts';
@@ -14,6 +15,7 @@ interface DialOptions {
   readonly localAddress: string | undefined;
   /** Cancels the exchange. */
   readonly signal: AbortSignal;
+  readonly onContact?: (contact: Contact) => void;
 }
 
 /**
@@ -22,7 +24,7 @@ interface DialOptions {
  */
 export async function dialExchange(
   exchange: Exchange,
-  { keyring, localAddress, signal }: DialOptions,
+  { keyring, localAddress, signal, onContact }: DialOptions,
 ): Promise<ExchangeResponse> {
   const { request, timeoutMs, to } = exchange;
   const socket = connect({
@@ -34,11 +36,18 @@ export async function dialExchange(
   const stop = (reason: string) => () => socket.destroy(new Error(reason));
   const deadline = setTimeout(stop('the peer did not respond in time'), timeoutMs);
   using _ = onAbort(signal, stop('the node is stopping'));
+  // The addresses are unavailable once the peer has closed the connection.
+  let contact: Contact | undefined;
+  socket.once('connect', () => {
+    contact = { ...contactOf(socket), remotePort: to.port };
+  });
   try {
     socket.write(encodeStream(request, keyring));
     const isEncrypted = keyring !== undefined;
     const response = await decodeStream(await receiveFrame(socket, isEncrypted), keyring);
-    return validateResponse(exchange, response);
+    const valid = validateResponse(exchange, response);
+    if (contact !== undefined) onContact?.(contact);
+    return valid;
   } finally {
     clearTimeout(deadline);
     socket.destroy();

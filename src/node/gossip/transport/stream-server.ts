@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { AckResp, Endpoint, Ping, PushPull, User } from '../core/messages.ts';
+import { type Contact, contactOf } from './contact.ts';
 import { parseIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
 import { receiveFrame } from './stream-framer.ts';
@@ -23,6 +24,7 @@ export interface StreamReceiver {
   /** Returns undefined when the ping is for another node. */
   pingReceived(ping: Ping): AckResp | undefined;
   userReceived(user: User, from: Endpoint): void;
+  contacted(contact: Contact): void;
 }
 
 export interface StreamServerOptions {
@@ -85,8 +87,10 @@ export class StreamServer {
   }
 
   async #serve(socket: Socket, remote: string): Promise<void> {
+    const contact = contactOf(socket);
     try {
       const message = await this.#receive(socket);
+      this.#options.receiver.contacted(contact);
       this.#respond(socket, message, remote);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;

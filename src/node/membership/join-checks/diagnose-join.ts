@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { formatHostPort, isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
+import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { isLocalAddress, type SeedReport, type SeenMember } from '../../gossip/probe-seed.ts';
 import { formatEndpoint } from '../../gossip/transport/ip-address.ts';
@@ -80,7 +81,7 @@ function findLoopback(
   if (isLoopback(bindAddress.host)) {
     return {
       reason: `this node listens only on loopback (${formatHostPort(bindAddress)}), but the cluster is on another machine`,
-      hint: `restart this node with --bind-addr 0.0.0.0:${bindAddress.port}`,
+      hint: `restart this node with --bind-addr ${suggestBindAddress(bindAddress.port)}`,
     };
   }
   const addresses = [

@@ -86,6 +86,21 @@ it('a node does not vote for a candidate whose newer log lists it at another add
   expect(take(node, newer, 20_000)).toMatchObject([{ granted: true }]);
 });
 
+it('keeps voting when its address changes at run time, before and after the leader records that', () => {
+  const node = nodeWith([configuration(1, 'new:1')]);
+  node.addressChanged('unused:1');
+  node.addressChanged('newer:1');
+  const move = configuration(2, 'newer:1');
+  expect(take(node, append([move], 1))).toMatchObject([{ success: true, fromAddress: 'newer:1' }]);
+  expect(node.status(0).addressToProbe).toBeUndefined();
+  expect(take(node, vote({ toAddress: 'unused:1', term: 3, lastLogTerm: 2 }))).toMatchObject([
+    { granted: false },
+  ]);
+  expect(take(node, vote({ toAddress: 'newer:1', term: 3, lastLogTerm: 2 }))).toMatchObject([
+    { granted: true },
+  ]);
+});
+
 function nodeWith(entries: readonly Entry[]): Raft {
   const hardState = { term: 1, votedFor: '', votedForAddress: '' };
   const durable = { hardState, snapshot: undefined, entries };

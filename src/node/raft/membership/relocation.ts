@@ -58,6 +58,17 @@ export function addressToProbe(state: RaftState): string | undefined {
  */
 export type ProbeResult = 'pending' | 'itself' | 'nobody';
 
+/** Changes the address of a running node. Former addresses stay its own while a configuration lists them. */
+export function changeAddress(state: RaftState, address: string): void {
+  const { id, membership, ownAddresses } = state;
+  const listed = [membership.latest.configuration, membership.previous].map(
+    (configuration) => serverOf(configuration, id)?.address,
+  );
+  for (const own of ownAddresses) if (!listed.includes(own)) ownAddresses.delete(own);
+  ownAddresses.add(address);
+  state.address = address;
+}
+
 export function onAddressProbed(state: RaftState, address: string, result: ProbeResult): void {
   const { now, settings, leaderContactAt = Number.NEGATIVE_INFINITY } = state;
   // Do not restart the timer when the probed address changes. A node that has moved repeatedly may have several old

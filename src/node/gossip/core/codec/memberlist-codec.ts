@@ -54,6 +54,11 @@ const alive = struct({
   Vsn: bytesOrNil,
 });
 
+/** Whether an encoded message is an ack, judging only by its type byte. */
+export function isAck(message: Uint8Array): boolean {
+  return message[0] === types.ackResp;
+}
+
 /** Encodes a message as a type byte followed by a msgpack body (serf-wire §3). */
 export function encodeMessage(message: MemberlistMessage): Buffer {
   switch (message.type) {

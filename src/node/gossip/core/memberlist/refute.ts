@@ -48,7 +48,7 @@ export function broadcastSelf(state: GossipState): void {
   broadcastAbout(state, self.name, toAliveMessage(self));
 }
 
-function toAliveMessage({ name, endpoint, meta, vsn, incarnation }: NodeState): Alive {
+export function toAliveMessage({ name, endpoint, meta, vsn, incarnation }: NodeState): Alive {
   const { address, port } = endpoint;
   return { type: 'alive', node: name, incarnation, address, port, meta, vsn };
 }

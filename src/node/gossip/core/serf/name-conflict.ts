@@ -5,6 +5,7 @@ import type { NodeState } from '../memberlist/node-table.ts';
 import { broadcastSelf } from '../memberlist/refute.ts';
 import type { AckResp, Endpoint } from '../messages.ts';
 import type { GossipState, OwnQuery } from '../state.ts';
+import { releaseFormerEndpoint } from './move.ts';
 import { conflictQuery, startQuery } from './queries.ts';
 
 const limits = {
@@ -27,6 +28,7 @@ export function nameClaimed(state: GossipState, node: NodeState, claimed: Endpoi
 
 /** Called when peers map this node's name to another address. Keeps claiming the name until a majority agrees. */
 export function contestName(state: GossipState, other: Endpoint): void {
+  if (releaseFormerEndpoint(state, other)) return;
   const claimAgainAt = state.now + limits.claimIntervalMs;
   state.nameConflict ??= { endpoint: copyEndpoint(other), ping: undefined, claimAgainAt };
   startVote(state);
