@@ -14,6 +14,11 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   advance: (world, ms, ...ids) => world.advance(Number(ms), ids),
   run: (world, ms, ...ids) => world.elapse(Number(ms), ids),
+  /** Like `run`, but records nothing. For setup that other transcripts already show. */
+  skip(world, ms) {
+    world.elapse(Number(ms), []);
+    world.lines.length = 0;
+  },
   pause: (world, ms, ...ids) => world.pause(Number(ms), ids),
   /** Repeats `count` times: pause every running node for `pauseMs`, then run for `runMs`. */
   throttle(world, count, pauseMs, runMs) {
@@ -44,6 +49,7 @@ export const commands: Readonly<Record<string, Command>> = {
   crash: (world, id) => world.crash(id as string),
   restart: (world, id) => world.restart(id as string),
   wipe: (world, id) => world.wipe(id as string),
+  boot: (world, id, disk) => world.boot(id as string, Number(disk)),
   install: (world, version, ...ids) => {
     for (const id of ids) world.install(id, Number(version));
   },

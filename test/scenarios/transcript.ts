@@ -3,6 +3,7 @@ import { type Entry, entryTypes } from '../../src/node/raft/entry.ts';
 import {
   type Configuration,
   decodeConfiguration,
+  type Server,
 } from '../../src/node/raft/membership/configuration.ts';
 import type {
   AppendEntries,
@@ -91,7 +92,12 @@ function entryText({ index, term, type, data }: Entry): string {
 }
 
 function membersText({ servers }: Configuration): string {
-  return servers.map(({ id, suffrage }) => (suffrage === 'voter' ? id : `(${id})`)).join(' ');
+  return servers.map(memberText).join(' ');
+}
+
+/** A recorded directory stands in for the name. A non-voter is in parentheses, with `^` if it will be promoted again. */
+function memberText({ id, directoryId = id, suffrage, isReturning }: Server): string {
+  return suffrage === 'voter' ? directoryId : `(${directoryId}${isReturning ? '^' : ''})`;
 }
 
 function contentOf(message: RaftMessage): string {
@@ -164,6 +170,10 @@ function eventLine(event: RaftEvent): string {
       return `is removed, as ${event.peer} reports`;
     case 'peerOutdated':
       return `reports that ${event.peer} follows version ${event.version} and not ${event.needed}`;
+    case 'replaced':
+      return `stops: directory ${event.by.directoryId} has replaced its own`;
+    case 'peerReplaced':
+      return `replaces the directory of ${event.peer}`;
     case 'messageRefused':
       return `refuses a message of ${event.peer}: ${event.reason}`;
   }

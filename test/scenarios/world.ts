@@ -5,6 +5,7 @@ import type { Output } from '../../src/node/raft/output.ts';
 import type { Write } from '../../src/node/raft/persistence.ts';
 import { Raft } from '../../src/node/raft/raft.ts';
 import { defaultRaftSettings, type RaftSettings } from '../../src/node/raft/settings.ts';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 import { invariant } from '../../src/shared/invariant.ts';
 import { bootstrapWrite, RaftDisk } from '../support/raft/raft-disk.ts';
 import { linesOfOutput, messageLine, writeLine } from './transcript.ts';
@@ -14,6 +15,8 @@ const limits = { tickMs: 10, settleRounds: 200 } as const;
 interface Node {
   readonly id: string;
   disk: RaftDisk;
+  /** Every disk that the node has had. The directory ID is the node's name and the disk's position, such as `a1`. */
+  readonly disks: RaftDisk[];
   raft: Raft | undefined;
   /** If true, writes stay in flight until the scenario completes them. */
   slow: boolean;
@@ -56,7 +59,15 @@ export class World {
       const disk = new RaftDisk();
       if (!name.startsWith('+')) disk.apply(write);
       const id = name.replace(/[()+]/g, '');
-      const node = { id, disk, slow: false, writing: undefined, appliedIndex: 0, appliedTerm: 0 };
+      const node = {
+        id,
+        disk,
+        disks: [disk],
+        slow: false,
+        writing: undefined,
+        appliedIndex: 0,
+        appliedTerm: 0,
+      };
       this.#nodes.set(id, { ...node, writeMs: 0, writingSince: 0, raft: undefined });
       this.restart(id);
     }
@@ -70,7 +81,9 @@ export class World {
     const order = [...this.#nodes.keys()].indexOf(id) / 10;
     const clusterVersion = this.#versions.get(id) ?? 1;
     const own = { id, address: addressOf(id), settings, random: () => order, clusterVersion };
-    node.raft = new Raft({ ...own, durable, now: this.#now });
+    const hasId = clusterVersion >= clusterVersions.directories;
+    const directoryId = hasId ? `${id}${node.disks.indexOf(node.disk) + 1}` : undefined;
+    node.raft = new Raft({ ...own, directoryId, durable, now: this.#now });
     node.appliedIndex = node.disk.snapshot?.index ?? 0;
   }
 
@@ -90,8 +103,16 @@ export class World {
 
   /** Restarts the node with an empty disk. */
   wipe(id: string): void {
+    this.boot(id, this.#node(id).disks.push(new RaftDisk()));
+  }
+
+  /** Restarts the node on one of its disks, counted from 1. */
+  boot(id: string, number: number): void {
+    const node = this.#node(id);
+    const disk = node.disks[number - 1];
+    invariant(disk !== undefined, `${id} has no disk ${number}`);
     this.crash(id);
-    this.#node(id).disk = new RaftDisk();
+    node.disk = disk;
     this.restart(id);
   }
 

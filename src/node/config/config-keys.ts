@@ -121,8 +121,8 @@ export const configKeys = {
     rule: clusterIdRule,
     default: '',
     help:
-      "ID of this node's previous cluster; moves that cluster's data to a subdirectory " +
-      'so that the node can join another cluster',
+      "ID of this node's previous cluster or replaced data directory; moves that data " +
+      'to a subdirectory so that the node can join as an empty node',
   },
   'non-voter': {
     topic: 'cluster',

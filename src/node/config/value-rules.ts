@@ -98,7 +98,7 @@ export const nodeNamesRule: ValueRule<readonly string[]> = {
 /** A cluster ID, or an empty string for none. */
 export const clusterIdRule: ValueRule<string> = {
   schema: z.string().refine((text) => text === '' || text === unusedCluster || isClusterId(text)),
-  expected: 'a cluster ID (16 hexadecimal digits)',
+  expected: 'a cluster or directory ID (16 hexadecimal digits)',
   placeholder: 'CLUSTER',
 };
 

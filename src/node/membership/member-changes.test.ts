@@ -115,6 +115,23 @@ describe('the leader of a cluster with an ID', () => {
   }
 });
 
+it("a leader accepts no new address from a member's replaced data directory", async () => {
+  const self = { id: 'n1', address: 'host:1', suffrage: 'voter' } as const;
+  const configuration = { servers: [self, { ...self, id: 'n2', directoryId: 'new' }] };
+  const replica = { status: () => ({ role: 'leader', configuration }), settings: {} };
+  const verify = (directoryId: string | undefined) => {
+    const found = { speaksMokv: true, clusterId: undefined, clusterVersion: 13, directoryId };
+    const membership = new MemberChanges(replica as never, async () => found);
+    return membership.verify({ id: 'n2', address: 'host:9' });
+  };
+  await expect(verify('old')).rejects.toMatchObject({
+    message: 'the node at host:9 runs on a data directory of n2 that has been replaced',
+    hint: expect.stringContaining('--set-aside old'),
+  });
+  await expect(verify('new')).resolves.toMatchObject({ address: 'host:9' });
+  await expect(verify(undefined)).resolves.toMatchObject({ address: 'host:9' });
+});
+
 it('a leader rejects an older node while a higher cluster version is being committed', async () => {
   const harness = new ReplicaHarness(['n1'], { clusterVersion: 2 });
   const { replica } = harness;

@@ -21,6 +21,7 @@ import {
   serverOf,
   votersOf,
 } from '../raft/membership/configuration.ts';
+import { recordsOtherDirectory } from '../raft/membership/directory.ts';
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
@@ -199,8 +200,9 @@ export class MemberChanges implements ClusterMembership {
    * Rejects a server that is incompatible with this cluster's Raft log. It would raise the quorum size without ever
    * storing an entry.
    */
-  #rejectIncompatible({ id, speaksMokv, clusterId, clusterVersion }: VerifiedMember): void {
-    const { cluster } = this.#requireLeader();
+  #rejectIncompatible(member: VerifiedMember): void {
+    const { id, speaksMokv, clusterId, clusterVersion, directoryId } = member;
+    const { cluster, configuration } = this.#requireLeader();
     const needed = cluster?.version ?? clusterVersions.first;
     if (clusterId !== undefined && clusterId !== cluster?.id) {
       throw clusterMismatchError(id, clusterId, cluster?.id);
@@ -209,6 +211,8 @@ export class MemberChanges implements ClusterMembership {
     if (!speaksMokv && (cannotFollow || this.#replica.logHoldsBatches()))
       throw incompatibleLogError(id);
     if (cannotFollow) throw versionTooOldError(id, clusterVersion, needed);
+    if (directoryId !== undefined && recordsOtherDirectory(configuration, id, directoryId))
+      throw replacedDirectoryError(member);
   }
 
   /** Waits for any pending change, proposes `change`, and resolves once it is applied. */
@@ -331,6 +335,13 @@ function clusterMismatchError(id: ServerId, clusterId: string, own: string | und
     hint:
       `to move ${id} to this cluster, restart the node with --set-aside ${clusterId}, ` +
       'which preserves its old data in a subdirectory and lets it join as an empty node',
+  });
+}
+
+function replacedDirectoryError({ id, address, directoryId }: VerifiedMember): MokvError {
+  const message = `the node at ${address} runs on a data directory of ${id} that has been replaced`;
+  return new MokvError('CONDITION_FAILED', message, {
+    hint: `to rejoin as an empty node, restart it with --set-aside ${directoryId}`,
   });
 }
 

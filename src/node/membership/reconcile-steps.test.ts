@@ -61,6 +61,12 @@ describe('the next reconciliation step', () => {
       voter,
       { ...add(), type: 'readd' },
     ],
+    [
+      'treats a voter whose data directory is being replaced as a voter',
+      node({ join: 't' }),
+      { ...nonVoter(), isReturning: true },
+      { ...add(), type: 'readd' },
+    ],
     ['updates the address of a voter that moved', node({ rpc_addr: 'a:1' }), voter, moveTo('a:1')],
     [
       'updates the address of a non-voter that moved',

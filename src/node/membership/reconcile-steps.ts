@@ -38,7 +38,8 @@ export type Step =
   | ({ readonly type: 'add' } & NewMember)
   /**
    * Demotes a voter that has lost its disk, and promotes it again once it has caught up. The node is not removed in
-   * between, which keeps the leader from raising the cluster version beyond what the node supports.
+   * between, which keeps the leader from raising the cluster version beyond what the node supports. Raft
+   * usually does this first (raft/membership/record-directories.ts), but not for a node at a new address.
    */
   | ({ readonly type: 'readd' } & NewMember)
   | { readonly type: 'move'; readonly id: string; readonly address: string }
@@ -80,7 +81,7 @@ function stepFor(
   if (status !== 'alive' || address === undefined) return undefined;
   const request = joinRequest(tags);
   if (request !== undefined && !joined.has(request.token)) {
-    const type = server?.suffrage === 'voter' ? 'readd' : 'add';
+    const type = server?.suffrage === 'voter' || server?.isReturning ? 'readd' : 'add';
     return { type, id, address, nonVoter: request.nonVoter };
   }
   if (server !== undefined) return moveStep(member, server);

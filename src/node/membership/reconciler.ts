@@ -232,8 +232,10 @@ export class MembershipReconciler {
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
     // A non-voter with no gossip peers cannot have joined through gossip, so an operator must have added it. Treat its
     // join as complete, which leaves the decision to promote it to the operator.
-    const hasJoined = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
-    const { joinToken, founding, clusterId } = this.#tags;
+    const isAdded = suffrage !== undefined && members.length === 1;
+    const { joinToken, nonVoter, founding, clusterId } = this.#tags;
+    // Raft promotes a wiped voter again by itself. If the node is now set to be a non-voter, its request must stand.
+    const hasJoined = isAdded || (suffrage === 'voter' && !nonVoter);
     const isDone = joinToken !== undefined && (hasJoined || joinedTokens(members).has(joinToken));
     const isFounded = founding !== undefined && !isBootstrapPending(status);
     const isSame = joined.length === this.#joined.length && cluster?.id === clusterId;
@@ -264,11 +266,14 @@ export class MembershipReconciler {
     }
   }
 
-  /** Drops what is known about nodes that are neither in the gossip pool nor in the configuration. */
+  /** Drops what is known about withdrawn join requests, and about nodes that are in neither gossip nor Raft. */
   #forgetDeparted(members: readonly Member[], { configuration }: RaftStatus, now: number): void {
     const hasDeparted = (id: string): boolean =>
       !members.some(({ name }) => name === id) && !serverOf(configuration, id);
-    for (const byName of [this.#emptySince, this.#moves, this.#warned]) {
+    for (const id of this.#emptySince.keys()) {
+      if (!members.some((one) => one.name === id && joinTokenOf(one))) this.#emptySince.delete(id);
+    }
+    for (const byName of [this.#moves, this.#warned]) {
       for (const id of byName.keys()) if (hasDeparted(id)) byName.delete(id);
     }
     // An invited node that has not started yet is in neither, so keep a backoff while its step is being retried.

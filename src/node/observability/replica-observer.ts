@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
+import type { AuditLog } from '../audit/audit-log.ts';
 import type { Store } from '../kv/store.ts';
 import {
   type Configuration,
@@ -7,6 +8,7 @@ import {
   type Server,
   serverOf,
 } from '../raft/membership/configuration.ts';
+import type { DirectoryRecord } from '../raft/messages.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -24,11 +26,14 @@ export interface ReplicaObserverOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly journal: Journal;
+  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
   readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'>;
   onApplied(store: Store): void;
   onLeaderKnown(): void;
   /** Called when this node is a single-node cluster but another cluster's leader lists it as a member. */
   onClaimed(event: ForeignCluster): void;
+  /** Called when another data directory has replaced this node's. */
+  onReplaced(by: DirectoryRecord): void;
 }
 
 type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
@@ -47,6 +52,12 @@ export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaO
       countElection(event);
       if (event.type === 'leaderChanged' && event.leader !== undefined) options.onLeaderKnown();
       if (event.type === 'foreignCluster' && event.isClaimed) options.onClaimed(event);
+      if (event.type === 'replaced') options.onReplaced(event.by);
+      if (event.type === 'peerReplaced')
+        options.audit.recordNodeAction('ReplaceMember', {
+          member: event.peer,
+          reason: 'new data directory',
+        });
     },
     writeDurable: (durationMs) => {
       metrics.writeDurable(durationMs);
@@ -159,6 +170,8 @@ export function createRaftReporter(
       }
       case 'removed':
         return alarm('warn', { peer: event.peer }, { code: 'self-removed', peer: event.peer });
+      case 'peerReplaced':
+        return log.info({ member: event.peer }, 'a member has a new data directory');
       case 'messageRefused':
         return log.warn({ peer: event.peer, reason: event.reason }, 'raft message refused');
     }

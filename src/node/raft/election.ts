@@ -4,7 +4,6 @@ import { isInGrace, nextElectionAt } from './clock.ts';
 import { entryTypes, noBytes } from './entry.ts';
 import { measureLag } from './freshness.ts';
 import { mayVote } from './membership/blank.ts';
-import { clusterInLog } from './membership/cluster.ts';
 import {
   isOnlyVoter,
   isVoter,
@@ -12,6 +11,7 @@ import {
   type ServerId,
   votersOf,
 } from './membership/configuration.ts';
+import { committedDirectory } from './membership/directory.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { PreVoteResponse, RequestVoteResponse } from './messages.ts';
 import type { WriteSequence } from './persistence.ts';
@@ -20,6 +20,7 @@ import { syncPeers } from './replication.ts';
 import { becomeFollower, stepDown } from './role.ts';
 import {
   type Candidate,
+  clusterInLog,
   knownLeader,
   type Leadership,
   type RaftState,
@@ -139,7 +140,9 @@ function preVote(state: RaftState, cause: string): void {
   const term = state.persistence.term + 1;
   const candidacy = candidateFields(state);
   for (const voter of pendingVoters(state, preVotes)) {
-    state.outbox.send({ ...requestEnvelope(state, voter), ...candidacy, type: 'preVote', term });
+    const request = { ...requestEnvelope(state, voter), ...candidacy, term };
+    const toDirectory = committedDirectory(state, voter.id);
+    state.outbox.send({ ...request, type: 'preVote', toDirectory });
   }
   becomeCandidate(state, { votes, preVotes }, { cause, isHandover: false });
   countVotes(state);
@@ -167,7 +170,7 @@ export function requestVotes(
  * Otherwise, with slow disks, every voter would become a candidate in the meantime.
  *
  * The requests do wait until the candidate's log is durable. Otherwise the candidate could lose entries in a crash and
- * still be elected, because a voter repeats an earlier vote without rechecking the log.
+ * still be elected, because voters on older releases repeat an earlier vote without rechecking the log.
  */
 function sendVoteRequests(state: RaftState, votes: VoteTally, leadershipTransfer: boolean): void {
   const candidacy = { ...candidateFields(state), type: 'requestVote', leadershipTransfer } as const;
@@ -280,6 +283,7 @@ function becomeLeader(state: RaftState): void {
     uncommittedBytes: 0,
     committedAt: state.now,
     cluster: clusterInLog(state),
+    versionIndex: log.lastIndex + 1,
     hasCommands: log.firstIndex > 1 || log.some(({ type }) => type === entryTypes.command),
     transfer: undefined,
   };

@@ -1,6 +1,7 @@
 import { majorityOf } from '../../shared/cluster/majority.ts';
 import { commitBound } from './freshness.ts';
 import { votersOf } from './membership/configuration.ts';
+import { committedDirectory, recordsOtherDirectory } from './membership/directory.ts';
 import { type AppendEntriesResponse, isBusy } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Leadership, type RaftState, type ReadRound, requestEnvelope } from './state.ts';
@@ -74,6 +75,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
   if (peer.heartbeats.size >= limits.inflightMax) return;
   const request = requestEnvelope(state, peer);
   peer.heartbeats.set(request.rpcId, state.now);
+  const isOther = recordsOtherDirectory(state.membership.configuration, peer.id, peer.directoryId);
   state.outbox.send({
     ...request,
     type: 'appendEntries',
@@ -84,6 +86,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
     heartbeat: true,
     commitBound: commitBound(state, leadership),
     paceMs: state.paceMs,
+    toDirectory: isOther ? committedDirectory(state, peer.id) : undefined,
     electionTimeoutMs: advertisedTimeout(state.settings.electionTimeoutMs),
   });
 }

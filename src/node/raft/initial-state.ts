@@ -15,6 +15,8 @@ export interface RaftOptions {
   readonly id: ServerId;
   /** This node's RPC address, as listed in the configuration. */
   readonly address: string;
+  /** The ID of this node's data directory. Omit it to behave like a release without such IDs. */
+  readonly directoryId?: string | undefined;
   readonly settings: RaftSettings;
   readonly random: Random;
   /** The highest cluster version that this build supports. */
@@ -26,7 +28,7 @@ export interface RaftOptions {
 
 /** Returns the state at startup: a follower with no leader, and with the commit index recorded on disk. */
 export function initialState(options: RaftOptions): RaftState {
-  const { id, address, settings, random, clusterVersion, durable, now } = options;
+  const { id, address, directoryId, settings, random, clusterVersion, durable, now } = options;
   const { persistence, membership } = recover(durable);
   const snapshotIndex = durable.snapshot?.index ?? 0;
   // The persisted commit index can be past the end of the log if recovery discarded a log that did not continue from
@@ -42,6 +44,8 @@ export function initialState(options: RaftOptions): RaftState {
   const state: RaftState = {
     id,
     address,
+    directoryId,
+    isReplaced: false,
     ownAddresses: new Set([address]),
     addressInRequest: undefined,
     probingSince: undefined,

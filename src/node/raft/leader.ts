@@ -5,6 +5,7 @@ import { heartbeatQuorum, tickHeartbeats } from './heartbeat.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
+import { recordDirectories } from './membership/record-directories.ts';
 import { beginReadRound, finishReadRound } from './read-index.ts';
 import { dropRemovedPeers, expireRequests, replicate } from './replication.ts';
 import { stepDown } from './role.ts';
@@ -17,6 +18,7 @@ import { tickProgress } from './yield-leadership.ts';
 export function advanceLeader(state: RaftState, leadership: Leadership): void {
   advanceCommit(state, leadership);
   raiseClusterVersion(state, leadership);
+  recordDirectories(state, leadership);
   finishReadRound(state, leadership);
   const round = beginReadRound(state, leadership);
   if (round !== undefined) {

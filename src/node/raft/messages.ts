@@ -19,6 +19,22 @@ interface Envelope {
   readonly term: number;
   /** The sender's cluster ID, if it has one (membership/cluster.ts). */
   readonly clusterId?: string | undefined;
+  /** The sender's data directory (membership/directory.ts). Sent only in responses and read index requests. */
+  readonly directoryId?: string | undefined;
+  /**
+   * The data directory that the sender has on record for `to`, so that a replaced node can stop. Sent in pre-votes and
+   * their responses, and in heartbeats to a peer that responded from another directory.
+   */
+  readonly toDirectory?: DirectoryRecord | undefined;
+}
+
+/** A member's data directory and address in the configuration that was in effect at `commitIndex`. */
+export interface DirectoryRecord {
+  /** Without TLS, a message can reach another member that has taken over the address. */
+  readonly id: ServerId;
+  readonly directoryId: string;
+  readonly address: string;
+  readonly commitIndex: number;
 }
 
 /**
@@ -31,6 +47,8 @@ interface Response extends Envelope {
   readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */
   readonly isRemovalNotice?: boolean | undefined;
+  /** The sender started with an empty disk and cannot vote yet (membership/blank.ts). Older releases don't report it. */
+  readonly isBlank?: boolean | undefined;
 }
 
 /** Raft paper §5.3. With no entries and prevLogIndex 0, this is a hashicorp/raft heartbeat (raft-wire §1). */

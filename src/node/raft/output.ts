@@ -2,6 +2,7 @@ import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
 import type {
   AppendEntriesResponse,
+  DirectoryRecord,
   InstallSnapshotResponse,
   RaftMessage,
   RequestVote,
@@ -93,6 +94,10 @@ export type RaftEvent =
     }
   /** A member reports that this node was removed from the cluster. */
   | { readonly type: 'removed'; readonly peer: ServerId }
+  /** Another data directory has replaced this node's. The node must stop. */
+  | { readonly type: 'replaced'; readonly by: DirectoryRecord }
+  /** This leader has proposed a new data directory for a peer, in place of the recorded one. */
+  | { readonly type: 'peerReplaced'; readonly peer: ServerId }
   /** An invalid message was rejected without changing any state. */
   | { readonly type: 'messageRefused'; readonly peer: ServerId; readonly reason: string };
 

@@ -82,6 +82,9 @@ export interface Progress {
   clusterVersion: number | undefined;
   /** Whether the last accepted heartbeat showed a release too old for the cluster version. */
   isOutdated: boolean;
+  /** The data directory that the peer last responded from, and whether that directory started empty. */
+  directoryId: string | undefined;
+  isBlank: boolean;
   /** The entry that removed the peer from the configuration. No later entries are sent to the peer. */
   removedBy: { readonly index: number; readonly until: number | undefined } | undefined;
 }
@@ -136,6 +139,8 @@ export function newProgress(
     confirmedRpcId: 0,
     clusterVersion: undefined,
     isOutdated: false,
+    directoryId: undefined,
+    isBlank: false,
     removedBy: undefined,
   };
 }

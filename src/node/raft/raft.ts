@@ -11,12 +11,10 @@ import { heartbeatSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
 import { bootstrap } from './membership/bootstrap.ts';
+import { appendConfiguration, mayChangeConfiguration } from './membership/change-configuration.ts';
 import { isRaisingVersion } from './membership/cluster.ts';
-import {
-  type Configuration,
-  encodeConfiguration,
-  type ServerId,
-} from './membership/configuration.ts';
+import type { Configuration, ServerId } from './membership/configuration.ts';
+import { checkReplaced } from './membership/directory.ts';
 import {
   type ConfigurationChange,
   configurationAfter,
@@ -33,7 +31,7 @@ import {
   forwardReads,
   requestReadIndex,
 } from './read-index.ts';
-import { isSnapshotAwaited, onRequestLost, syncPeers } from './replication.ts';
+import { isSnapshotAwaited, onRequestLost } from './replication.ts';
 import { stepDown } from './role.ts';
 import type { RaftSettings } from './settings.ts';
 import { onSnapshotTaken } from './snapshot.ts';
@@ -82,6 +80,7 @@ export class Raft {
     if (state.role.type === 'leader') {
       tickLeader(state, state.role);
     } else {
+      checkReplaced(state);
       expireForwardedReads(state);
       tickElection(state);
     }
@@ -232,24 +231,17 @@ export class Raft {
     advanceClock(state, now);
     const leadership = writable(state);
     if (leadership.type !== 'leader') return leadership;
-    const { configuration, configurationIndex } = state.membership.latest;
-    // Until an entry from this term commits, a previous leader's change may still be uncommitted.
-    if (state.commitIndex < Math.max(configurationIndex, leadership.startIndex)) {
-      return { type: 'changeInProgress' };
-    }
+    if (!mayChangeConfiguration(state, leadership)) return { type: 'changeInProgress' };
     // Wait for a pending version upgrade, because the caller validates a new server against the committed cluster
     // version.
     if (change.type === 'addNonvoter' && isRaisingVersion(state, leadership)) {
       return { type: 'changeInProgress' };
     }
-    const after = configurationAfter(configuration, change);
+    const after = configurationAfter(state.membership.configuration, change);
     if (after.type !== 'changed') return after;
-    const data = encodeConfiguration(after.configuration);
     const isExpulsion = change.type === 'removeServer' && change.isExpulsion === true;
     const extensions = isExpulsion ? expulsion : noBytes;
-    const type = entryTypes.configuration;
-    const index = appendAsLeader(state, leadership, [{ type, data, extensions }]);
-    syncPeers(state, leadership);
+    const index = appendConfiguration(state, leadership, after.configuration, extensions);
     return { type: 'proposed', term: state.persistence.term, index };
   }
 

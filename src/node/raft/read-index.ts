@@ -1,5 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
 import { mayVote } from './membership/blank.ts';
+import { recordsOtherDirectory } from './membership/directory.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { ReadIndex, ReadIndexResponse } from './messages.ts';
 import type { Leader } from './output.ts';
@@ -48,11 +49,13 @@ export function onReadIndex(state: RaftState, request: ReadIndex): void {
  * as a heartbeat response would. With up to three voters, the sender and the leader are a quorum.
  */
 function completesQuorum(state: RaftState, { peers }: Leadership, request: ReadIndex): boolean {
-  const { from, fromAddress, term } = request;
+  const { from, fromAddress, term, directoryId } = request;
   if (!request.mayVote || term !== state.persistence.term) return false;
   // A node at another address may be running on a copy of the member's disk.
   if (peers.get(from)?.address !== fromAddress) return false;
-  return hasQuorum(state.membership.configuration, (voter) => voter === state.id || voter === from);
+  const { configuration } = state.membership;
+  if (recordsOtherDirectory(configuration, from, directoryId)) return false;
+  return hasQuorum(configuration, (voter) => voter === state.id || voter === from);
 }
 
 /**
@@ -132,6 +135,7 @@ export function forwardReads(state: RaftState, follower: Follower): void {
     ...requestEnvelope(state, leader),
     type: 'readIndex',
     mayVote: mayVote(state),
+    directoryId: state.directoryId,
   };
   reads.request = { rpcId: request.rpcId, sentAt: state.now, ids: reads.waiting };
   reads.waiting = [];

@@ -109,7 +109,9 @@ export function onAppendResponse(
   response: AppendEntriesResponse,
 ): void {
   peer.contactAt = state.now;
-  if (response.success) peer.confirmedRpcId = Math.max(peer.confirmedRpcId, response.rpcId);
+  // A node that started with an empty disk acknowledges committed entries, which confirms no leadership.
+  if (response.success && !response.isBlank)
+    peer.confirmedRpcId = Math.max(peer.confirmedRpcId, response.rpcId);
   if (peer.heartbeats.has(response.rpcId)) {
     onHeartbeatResponse(state, peer, response);
     return;

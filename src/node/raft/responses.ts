@@ -1,4 +1,5 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { committedDirectory, reportedDirectoryId } from './membership/directory.ts';
 import { relocatedFrom } from './membership/relocation.ts';
 import type { RaftRequest, RaftResponse } from './messages.ts';
 import { knownCluster, type RaftState } from './state.ts';
@@ -40,6 +41,9 @@ export function responseEnvelope(state: RaftState, request: RaftRequest) {
     toAddress: request.fromAddress,
     term: state.persistence.term,
     clusterId: knownCluster(state)?.id,
+    directoryId: reportedDirectoryId(state),
+    isBlank: state.persistence.hardState.blank,
+    toDirectory: request.type === 'preVote' ? committedDirectory(state, request.from) : undefined,
     clusterVersion: version === clusterVersions.first ? undefined : version,
     electionTimeoutMs: advertisedTimeout(state.ownSettings.electionTimeoutMs),
   };

@@ -1,6 +1,11 @@
-import { type ClusterIdentity, clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import {
+  type ClusterIdentity,
+  clusterVersions,
+  decodeClusterIdentity,
+  identityAfter,
+} from '../../shared/cluster/cluster-identity.ts';
 import type { Random } from '../../shared/random.ts';
-import type { SnapshotMeta } from './entry.ts';
+import { entryTypes, type SnapshotMeta } from './entry.ts';
 import type { Lag } from './lag.ts';
 import type { Log } from './log.ts';
 import type { ServerId } from './membership/configuration.ts';
@@ -18,6 +23,9 @@ import type { RaftSettings } from './settings.ts';
 export interface RaftState {
   readonly id: ServerId;
   address: string;
+  readonly directoryId: string | undefined;
+  /** Set once this node has reported that its data directory was replaced (membership/directory.ts). */
+  isReplaced: boolean;
   /**
    * The addresses this node treats as its own: `address`, its aliases, and old addresses where no node responds
    * (membership/relocation.ts).
@@ -176,6 +184,8 @@ export interface Leadership {
   committedAt: number;
   /** The cluster identity according to the log, committed or not. */
   cluster: ClusterIdentity | undefined;
+  /** The index of the entry that set `cluster`, or an upper bound on it. */
+  versionIndex: number;
   /**
    * Whether the log contains any state machine commands. Until it does, a single-node cluster delays upgrading its
    * cluster version, because an upgrade would prevent hashicorp/raft nodes from joining. Those nodes cannot decode
@@ -244,6 +254,19 @@ export function requestEnvelope(state: RaftState, to: Leader) {
 /** Returns the committed identity of this node's cluster. */
 export function knownCluster(state: RaftState): ClusterIdentity | undefined {
   return effectiveIdentity(state, state.persistence.hardState.cluster);
+}
+
+/**
+ * Returns the cluster identity according to the log, committed or not. On a new leader the result is up to date,
+ * because its log contains every committed entry.
+ */
+export function clusterInLog({ persistence, log }: RaftState): ClusterIdentity | undefined {
+  let { cluster } = persistence.hardState;
+  log.some(({ type, data }) => {
+    if (type === entryTypes.cluster) cluster = identityAfter(cluster, decodeClusterIdentity(data));
+    return false;
+  });
+  return cluster;
 }
 
 /**

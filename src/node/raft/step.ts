@@ -9,6 +9,7 @@ import { onPreVoteResponse, onVoteResponse } from './election.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from './entry.ts';
 import { isForeign, reportForeign, reportIfOutdated } from './membership/cluster.ts';
 import { decodeConfiguration, findConfigurationError } from './membership/configuration.ts';
+import { checkReplaced, isFromReplacedDirectory } from './membership/directory.ts';
 import {
   isFromRemovedMember,
   noteMemberContact,
@@ -53,6 +54,7 @@ export function step(state: RaftState, message: RaftMessage): void {
     else forgetRequest(state, message);
   } else {
     noteMemberContact(state, message);
+    checkReplaced(state, message);
     handleMessage(state, message);
   }
 }
@@ -62,7 +64,11 @@ function handleMessage(state: RaftState, message: RaftMessage): void {
     if (isFromRemovedMember(state, message))
       state.outbox.send({ ...buildRejection(state, message), isRemovalNotice: true });
     else handleRequest(state, message);
-  } else {
+    return;
+  }
+  noteDirectory(state, message);
+  if (isFromReplacedDirectory(state, message)) forgetRequest(state, message);
+  else {
     if (message.isRemovalNotice === true) onRemovalNotice(state, message);
     onReportedTimeout(state, message);
     handleResponse(state, message);
@@ -132,9 +138,14 @@ function handleResponse(state: RaftState, response: RaftResponse): void {
   }
 }
 
-/**
- * Treats a request that reached another cluster as lost, because the response's term is meaningless in this cluster.
- */
+function noteDirectory({ role }: RaftState, { from, directoryId, isBlank }: RaftResponse): void {
+  const peer = role.type === 'leader' ? role.peers.get(from) : undefined;
+  if (peer === undefined) return;
+  peer.directoryId = directoryId;
+  peer.isBlank = isBlank === true;
+}
+
+/** Treats a request as lost because it reached no member of this cluster. Even the response's term is meaningless. */
 function forgetRequest(state: RaftState, { from, rpcId }: RaftResponse): void {
   const peer = state.role.type === 'leader' ? state.role.peers.get(from) : undefined;
   if (peer !== undefined) onRequestLost(state, peer, rpcId);

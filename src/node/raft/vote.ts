@@ -108,12 +108,12 @@ function isAddressedHere(state: RaftState, request: RequestVote | PreVote): bool
 
 /**
  * Grants one vote in each term, to the first candidate whose log is up to date. A repeated request gets the same
- * response (Raft paper §5.2).
+ * response (Raft paper §5.2) if the log is still up to date: it may come from the candidate's earlier data directory.
  */
 function grantVote(state: RaftState, request: RequestVote): boolean {
   const { term, votedFor, votedForAddress } = state.persistence.hardState;
-  if (votedFor !== '') return votedFor === request.from && votedForAddress === request.fromAddress;
   if (!isUpToDate(state, request)) return false;
+  if (votedFor !== '') return votedFor === request.from && votedForAddress === request.fromAddress;
   const vote = { votedFor: request.from, votedForAddress: request.fromAddress };
   state.persistence.setHardState({ term, ...vote });
   return true;

@@ -51,6 +51,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly metrics: Metrics;
   readonly memory: MemoryPool;
   readonly storage: Storage;
+  readonly directoryId: string;
   readonly spools: Spools;
   readonly audit: AuditLog;
   readonly journal: Journal;

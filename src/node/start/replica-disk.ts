@@ -31,19 +31,20 @@ interface OpenDataOptions {
   onFailure(error: unknown): void;
 }
 
-/**
- * Opens the data directory. If it belongs to the cluster named by `set-aside`, first moves the data to a subdirectory.
- */
-export async function openData(options: OpenDataOptions): Promise<OpenedStorage> {
+type OpenedData = OpenedStorage & { readonly directoryId: string };
+
+/** Opens the data directory. If `set-aside` names the directory or its cluster, first moves the data to a subdirectory. */
+export async function openData(options: OpenDataOptions): Promise<OpenedData> {
   const { config, logger } = options;
-  const { dataDir, setAside: clusterId } = config;
-  if (clusterId !== undefined) await finishSettingAside(dataDir, clusterId);
+  const { dataDir, setAside: id } = config;
+  if (id !== undefined) await finishSettingAside(dataDir, id);
   checkStoreFits(config.memory, { bytes: await segmentBytesIn(dataDir), heapBytes: 0 });
   let opened = await open(options);
-  if (clusterId !== undefined && setAsideName(opened.durable, config.nodeName) === clusterId) {
+  const cluster = setAsideName(opened.durable, config.nodeName);
+  if (id !== undefined && (id === cluster || id === opened.directoryId)) {
     await opened.storage.close();
-    const path = await setAside(dataDir, clusterId);
-    logger.log.warn({ cluster: clusterId, path }, 'the data of this cluster was set aside');
+    const path = await setAside(dataDir, id);
+    logger.log.warn({ cluster, path }, 'the data of this cluster was set aside');
     opened = await open(options);
   }
   for (const { message } of opened.repairs) {
@@ -65,8 +66,14 @@ export function serversOf({ snapshot, entries }: DurableState): readonly Server[
   return membership.configuration.servers;
 }
 
-function open({ config, onFailure }: OpenDataOptions): Promise<OpenedStorage> {
-  return openStorage({ dir: config.dataDir, nodeId: config.nodeName, onFailure });
+async function open({ config, onFailure }: OpenDataOptions): Promise<OpenedData> {
+  const opened = await openStorage({ dir: config.dataDir, nodeId: config.nodeName, onFailure });
+  try {
+    return { ...opened, directoryId: await opened.storage.directoryId() };
+  } catch (error) {
+    await opened.storage.close();
+    throw error;
+  }
 }
 
 /** How much of a snapshot has been loaded. */

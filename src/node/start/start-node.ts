@@ -1,6 +1,4 @@
-import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
-import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { versionWithoutTlsLeak } from '../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../shared/sha256.ts';
@@ -30,7 +28,7 @@ import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
 import { diagnose } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
-import { createReplicaObserver, type ForeignCluster } from '../observability/replica-observer.ts';
+import { createReplicaObserver } from '../observability/replica-observer.ts';
 import { storeAlarms } from '../observability/store-alarms.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
@@ -52,6 +50,7 @@ import { watchRevocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
+import { identityFailures } from './identity-failures.ts';
 import { ChangeFeed, clientAddresses, createLocalNode } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
@@ -116,7 +115,7 @@ async function startParts(
   options: StartNodeOptions,
 ): Promise<StartedParts> {
   const { base, durable } = await openBase(shutdown, options);
-  const { config, log, metrics, journal, onFailure } = base;
+  const { config, log, metrics, journal } = base;
   const id = config.nodeName;
   const isDiverged = (): boolean => comparison?.isDiverged ?? false;
   const transport = startPeerTransport(shutdown, {
@@ -136,8 +135,7 @@ async function startParts(
         readiness.check();
         forwarding.leaderChanged();
       }),
-    onClaimed: (event) =>
-      hasBootstrapConfiguration(replica) && onFailure(duplicateBootstrapError(options, event)),
+    ...identityFailures(base, () => replica),
   });
   const replica = await openReplica(shutdown, {
     ...base,
@@ -221,7 +219,7 @@ async function openBase(
   logMemory(config, logger.log);
   if (options.ownsProcess) shutdown.add(monitorHeadroom(memory, config.memory.bytes));
   await checkGossipKey(config);
-  const { storage, durable } = await openData(options);
+  const { storage, durable, directoryId } = await openData(options);
   shutdown.addWriter(() => storage.close());
   await storage.watchFiles();
   await options.reserve.enableFor(config.dataDir);
@@ -236,7 +234,8 @@ async function openBase(
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
   const loggedTrust = readLoggedTrust(durable.entries);
   const admission = await Admission.open(base, durable);
-  return { base: { ...base, loggedTrust, admission, managed: new ManagedNode(base) }, durable };
+  const managed = new ManagedNode(base);
+  return { base: { ...base, directoryId, loggedTrust, admission, managed }, durable };
 }
 
 function readLoggedTrust(entries: readonly Entry[]): Trust {
@@ -261,7 +260,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   const store = await loadFittingStore(parts, durable);
   // Create the Raft core only after the store has loaded. Otherwise, the load time would be counted toward its first
   // disk write, which would look hung.
-  const raft = createRaft(config, durable);
+  const raft = createRaft(parts);
   trackOwnAddress(shutdown, parts, raft);
   const replica: Replica = new Replica({
     id: config.nodeName,
@@ -392,10 +391,11 @@ function createQuota(
   return new StoreQuota(() => replica.summary, own, storeBytesMax);
 }
 
-function createRaft(config: NodeConfig, durable: DurableState): Raft {
+function createRaft({ config, durable, directoryId }: ReplicaParts): Raft {
   return new Raft({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
+    directoryId,
     settings: withElectionTimeout(
       withLogBytes(defaultRaftSettings, config.memory.floors.log),
       config.electionTimeoutMs,
@@ -408,34 +408,11 @@ function createRaft(config: NodeConfig, durable: DurableState): Raft {
 }
 
 /**
- * Whether the Raft configuration is unchanged since bootstrap. If so, the node may have created its own cluster by
- * accident. Any later change, such as a recovery, shows that the cluster is intentional.
- */
-function hasBootstrapConfiguration(replica: Replica): boolean {
-  return replica.status().configurationIndex <= 1;
-}
-
-/**
  * Whether the cluster is known to have no Go mökv members. A cluster gets an ID only when all its members run mokv, and
  * rejects Go nodes from then on.
  */
 function hasOnlyMokvNodes({ summary }: Replica): boolean {
   return summary.clusterVersion >= clusterVersions.withId;
-}
-
-/** Creates the error for a node that bootstrapped its own cluster while it was a member of another. */
-function duplicateBootstrapError(
-  { config }: StartNodeOptions,
-  { peer, clusterId, ownClusterId }: ForeignCluster,
-) {
-  const other = clusterId === undefined ? 'a cluster' : `cluster ${clusterId}`;
-  const message = `${config.nodeName} bootstrapped cluster ${ownClusterId}, but is also a member of ${other} led by ${peer.id} at ${peer.address}`;
-  const asidePath = join(config.dataDir, `aside-${ownClusterId}`);
-  return new MokvError('CONFIG', message, {
-    hint:
-      `no data was lost; to join that cluster as an empty node, restart with --set-aside ${ownClusterId}, ` +
-      `which moves the current data to ${asidePath}`,
-  });
 }
 
 function monotonicMs(): number {

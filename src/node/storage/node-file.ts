@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
@@ -47,11 +48,32 @@ interface NodeFields {
   readonly format: number;
   readonly nodeId: string;
   readonly created: string;
+  /** Tells this directory from others of the same node (raft/membership/directory.ts). Older releases write none. */
+  readonly directoryId: string | undefined;
 }
 
 export async function writeNodeFile(path: string, nodeId: string): Promise<void> {
   const created = new Date().toISOString();
-  await writeFields(path, { format: clusterVersions.first, nodeId, created });
+  await writeFields(path, {
+    format: clusterVersions.first,
+    nodeId,
+    created,
+    directoryId: newDirectoryId(),
+  });
+}
+
+/** Returns the directory's ID, and first assigns one if an older release created the directory. */
+export async function ensureDirectoryId(path: string): Promise<string> {
+  const fields = await requireFields(path);
+  if (fields.directoryId !== undefined) return fields.directoryId;
+  const directoryId = newDirectoryId();
+  await writeFields(path, { ...fields, directoryId });
+  return directoryId;
+}
+
+/** Has the format of a cluster ID, because `set-aside` accepts both. */
+function newDirectoryId(): string {
+  return randomBytes(8).toString('hex');
 }
 
 /**
@@ -99,10 +121,7 @@ export class DirectoryFormat {
 
   async raise(version: number): Promise<void> {
     if (this.allows(version)) return;
-    const fields = await readFields(this.#path);
-    if (fields === undefined)
-      throw corrupt(this.#path, 'file disappeared while the node was running');
-    await writeFields(this.#path, { ...fields, format: version });
+    await writeFields(this.#path, { ...(await requireFields(this.#path)), format: version });
     this.#format = version;
   }
 }
@@ -121,6 +140,12 @@ async function writeFields(path: string, fields: NodeFields): Promise<void> {
   await writeDataFile(path, `${JSON.stringify(fields, undefined, 2)}\n`);
 }
 
+async function requireFields(path: string): Promise<NodeFields> {
+  const fields = await readFields(path);
+  if (fields === undefined) throw corrupt(path, 'file disappeared while the node was running');
+  return fields;
+}
+
 async function readFields(
   path: string,
   read: ReadFile = readFile,
@@ -134,8 +159,9 @@ async function readFields(
   if (typeof fields === 'object' && fields !== null && 'format' in fields && 'nodeId' in fields) {
     const { format, nodeId } = fields;
     const created = 'created' in fields ? String(fields.created) : '';
+    const directoryId = 'directoryId' in fields ? String(fields.directoryId) : undefined;
     if (typeof nodeId === 'string' && typeof format === 'number' && format >= 1) {
-      return { format, nodeId, created };
+      return { format, nodeId, created, directoryId };
     }
   }
   throw corrupt(path, 'format or nodeId is missing or invalid');

@@ -50,6 +50,25 @@ describe('the data directory', () => {
     }
   });
 
+  it('keeps its ID, and gets one from a starting node if an older release created it', async () => {
+    const dir = await nodeWithLog();
+    const path = join(dir, 'node.json');
+    const idOf = async () => {
+      const { storage } = await openNode(dir);
+      return storage.directoryId().finally(() => storage.close());
+    };
+    const { directoryId: first, ...older } = JSON.parse(await readFile(path, 'utf8'));
+    expect(await idOf()).toBe(first);
+    await writeFile(path, JSON.stringify(older));
+    await withStorage(dir, async () => undefined);
+    expect(JSON.parse(await readFile(path, 'utf8'))).toEqual(older);
+    const second = await idOf();
+    expect(second).toMatch(/^[0-9a-f]{16}$/);
+    expect(second).not.toBe(first);
+    expect(JSON.parse(await readFile(path, 'utf8'))).toEqual({ ...older, directoryId: second });
+    expect(await idOf()).toBe(second);
+  });
+
   it('can be opened by only one storage instance at a time', async () => {
     const dir = await newDataDirectory();
     const { storage } = await openNode(dir);

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import type { Configuration, ServerId } from '../raft/membership/configuration.ts';
+import type { Server, ServerId } from '../raft/membership/configuration.ts';
 import { type OpenToRead, type ReadHandle, readFully, writeFully } from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
@@ -102,7 +102,7 @@ function storedMeta(meta: SnapshotMeta): StoredMeta {
   return {
     index,
     term,
-    configuration: configurationFields(configuration),
+    configuration: { servers: configuration.servers.map(serverFields) },
     configurationIndex,
     ...(cluster === undefined ? {} : { cluster: { id: cluster.id, version: cluster.version } }),
     ...(removed === undefined ? {} : { former: removed }),
@@ -110,8 +110,14 @@ function storedMeta(meta: SnapshotMeta): StoredMeta {
   };
 }
 
-function configurationFields({ servers }: Configuration): Configuration {
-  return { servers: servers.map(({ id, address, suffrage }) => ({ id, address, suffrage })) };
+function serverFields({ id, address, suffrage, directoryId, isReturning }: Server): Server {
+  return {
+    id,
+    address,
+    suffrage,
+    ...(directoryId === undefined ? {} : { directoryId }),
+    ...(isReturning ? { isReturning } : {}),
+  };
 }
 
 /**

@@ -6,7 +6,7 @@ import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
 import { FileCheck } from './file-check.ts';
 import { type NeededFile, neededFiles, type OpenFiles } from './needed-files.ts';
-import type { DirectoryFormat } from './node-file.ts';
+import { type DirectoryFormat, ensureDirectoryId } from './node-file.ts';
 import type { SnapshotSink } from './snapshot-file.ts';
 
 const limits = {
@@ -47,6 +47,14 @@ export class Storage {
 
   get isClosed(): boolean {
     return this.#closed;
+  }
+
+  /** Returns the data directory's ID. Only a starting node calls this, so offline commands assign none. */
+  directoryId(): Promise<string> {
+    const { node } = this.#files.paths;
+    return ensureDirectoryId(node).catch((error: unknown) =>
+      Promise.reject(diskError(node, error)),
+    );
   }
 
   /** Starts monitoring the files. The storage fails if any file needed for a restart is moved, deleted or replaced. */

@@ -30,6 +30,8 @@ export interface ProbedPeer {
   readonly clusterId: string | undefined;
   /** The highest cluster version that the server supports. */
   readonly clusterVersion: number;
+  /** The ID of the server's data directory, unless the directory is empty or its version has no IDs. */
+  readonly directoryId?: string | undefined;
   /** The server's gossip host:port, if its version reports one. */
   readonly gossipAddress?: string | undefined;
 }
@@ -61,7 +63,8 @@ export async function probePeer(
     if (response === undefined) throw new MokvError('UNAVAILABLE', 'the peer did not respond');
     const { clusterId, clusterVersion = clusterVersions.first } = response;
     const gossipAddress = response.type === 'preVoteResponse' ? response.gossipAddress : undefined;
-    return { speaksMokv, clusterId, clusterVersion, gossipAddress };
+    const directoryId = response.isBlank ? undefined : response.directoryId;
+    return { speaksMokv, clusterId, clusterVersion, gossipAddress, directoryId };
   } finally {
     socket.destroy();
   }

@@ -88,6 +88,7 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
         LastLogIndex: request.lastLogIndex,
         LastLogTerm: request.lastLogTerm,
         Term: request.term,
+        ToDirectory: request.toDirectory,
       });
     case 'installSnapshot':
       return encodeInstallSnapshot(request, bodyBytes);
@@ -96,6 +97,7 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
     case 'readIndex':
       return encodeFrame(rpcTypes.readIndex, readIndexRecord, {
         ...buildHeader(request),
+        DirectoryID: request.directoryId ?? '',
         MayVote: request.mayVote ?? false,
         Term: request.term,
       });
@@ -126,6 +128,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       return checkVersion(record, {
         ...decodeEnvelope(record, '', voterOf(record, receiver)),
         type: 'preVote',
+        toDirectory: record.ToDirectory,
         term: termOf(record),
         lastLogIndex: record.LastLogIndex,
         lastLogTerm: record.LastLogTerm,
@@ -151,6 +154,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
       return checkVersion(record, {
         ...decodeEnvelope(record, '', receiver),
         type: 'readIndex',
+        directoryId: record.DirectoryID || undefined,
         mayVote: record.MayVote || undefined,
         term: termOf(record),
       });
@@ -211,6 +215,7 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     CommitBound: request.commitBound ?? 0,
     PaceMs: request.paceMs ?? 0,
     TimeoutMs: request.electionTimeoutMs ?? 0,
+    ToDirectory: request.toDirectory,
   });
 }
 
@@ -263,6 +268,7 @@ function decodeAppendEntries(
     commitBound: record.CommitBound || undefined,
     paceMs: record.PaceMs || undefined,
     electionTimeoutMs: record.TimeoutMs || undefined,
+    toDirectory: record.ToDirectory,
   };
   const problem = findEntriesProblem(entries, message);
   if (problem !== undefined) throw invalidMessageError(problem);

@@ -55,6 +55,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
         Leader: response.leader?.id ?? '',
         ConfigurationIndex: response.leader?.configurationIndex ?? 0,
         GossipAddr: response.gossipAddress ?? '',
+        ToDirectory: response.toDirectory,
       });
     case 'installSnapshotResponse':
       return encodeWithBody(installSnapshotResponseRecord, {
@@ -126,6 +127,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         granted,
         leader: id === '' ? undefined : { id, configurationIndex },
         gossipAddress: record.GossipAddr || undefined,
+        toDirectory: record.ToDirectory,
       };
     }
     case 'installSnapshot': {
@@ -163,8 +165,10 @@ type Header = typeof timeoutNowResponseRecord.zero;
 function buildHeader(response: RaftResponse): Header {
   return {
     Addr: response.fromAddress,
+    Blank: response.isBlank ?? false,
     ClusterID: response.clusterId ?? '',
     ClusterVersion: response.clusterVersion ?? 0,
+    DirectoryID: response.directoryId ?? '',
     Dismissal: response.isRemovalNotice ?? false,
     ID: response.from,
     ProtocolVersion: protocolVersion,
@@ -192,6 +196,8 @@ function decodeEnvelope(header: Header & { readonly Term?: number }, request: Ra
     toAddress: request.fromAddress,
     clusterId: header.ClusterID || undefined,
     clusterVersion: header.ClusterVersion || undefined,
+    directoryId: header.DirectoryID || undefined,
+    isBlank: header.Blank || undefined,
     isRemovalNotice: header.Dismissal || undefined,
     electionTimeoutMs: header.TimeoutMs || undefined,
   };

@@ -12,6 +12,7 @@ import {
 } from '../../shared/msgpack/codec.ts';
 import { malformed } from '../../shared/msgpack/layout.ts';
 import { noBytes } from '../raft/entry.ts';
+import type { DirectoryRecord } from '../raft/messages.ts';
 
 /**
  * The msgpack message schemas of hashicorp/raft 1.7 (raft-wire §2, §3). Keys are Go's field names, sorted bytewise.
@@ -70,12 +71,26 @@ const requestExtensions = { ClusterID: omitEmpty(name) } as const;
  */
 const candidateExtensions = { ...requestExtensions, ToAddr: omitEmpty(name) } as const;
 
+/** Encodes `toDirectory` as a nested map, which is omitted if undefined. */
+const directoryFields = struct({ id: name, directoryId: name, address: name, commitIndex: uint });
+const directoryRecord: Codec<DirectoryRecord | undefined> = {
+  zero: undefined,
+  write: (writer, value) => directoryFields.write(writer, value ?? directoryFields.zero),
+  read(reader) {
+    const value = directoryFields.read(reader);
+    return value.directoryId === '' ? undefined : value;
+  },
+  isOmitted: (value) => value === undefined,
+};
+
 /** Extension fields for every response. ClusterVersion is the highest version that the sender supports. */
 const responseExtensions = {
   ClusterVersion: omitEmpty(uint),
   ClusterID: omitEmpty(name),
   Dismissal: omitEmpty(bool),
   TimeoutMs: omitEmpty(uint),
+  DirectoryID: omitEmpty(name),
+  Blank: omitEmpty(bool),
 } as const;
 
 export const entryRecord = struct({
@@ -105,6 +120,7 @@ export const appendEntriesRecord = struct({
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
   TimeoutMs: omitEmpty(uint),
+  ToDirectory: directoryRecord,
 });
 
 export const appendEntriesResponseRecord = struct({
@@ -158,6 +174,7 @@ export const preVoteRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...candidateExtensions,
+  ToDirectory: directoryRecord,
 });
 
 export const preVoteResponseRecord = struct({
@@ -174,6 +191,7 @@ export const preVoteResponseRecord = struct({
   Leader: omitEmpty(name),
   ConfigurationIndex: omitEmpty(uint),
   GossipAddr: omitEmpty(name),
+  ToDirectory: directoryRecord,
 });
 
 export const installSnapshotRecord = struct({
@@ -228,6 +246,7 @@ export const readIndexRecord = struct({
   Term: uint,
   ...requestExtensions,
   MayVote: omitEmpty(bool),
+  DirectoryID: omitEmpty(name),
 });
 
 export const readIndexResponseRecord = struct({

@@ -29,6 +29,7 @@ export interface ClusterIdentity {
  * 11  A write first deletes any expired keys that it accesses. A restore invalidates cached responses. A write with
  *     an unused request ID is applied regardless of its sequence number.
  * 12  Adds revoked certificates, invitations and the rest of the trust state (kv/trust.ts).
+ * 13  The configuration records each member's data directory (raft/membership/directory.ts).
  */
 export const clusterVersions = {
   first: 1,
@@ -43,7 +44,8 @@ export const clusterVersions = {
   wallClock: 10,
   exactWrites: 11,
   trust: 12,
-  current: 12,
+  directories: 13,
+  current: 13,
 } as const;
 
 /** Stands in for the ID in `set-aside`, for data or certificates that have no cluster ID. */

@@ -1,3 +1,4 @@
+import { directoryMutants } from './directory-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
 import { watchMutants } from './watch-mutants.ts';
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   one('a wiped voter mistakes a full batch for the end of the log', `${raft}/membership/blank.ts`, {
     'if (entries.length < entriesMax) {': 'if (entries.length <= entriesMax) {',
   }),
+  ...directoryMutants,
   one('a node on a copied disk votes', `${raft}/membership/relocation.ts`, {
     'ownAddresses.has(address) ? undefined': 'ownAddresses.size >= 0 ? undefined',
   }),
@@ -185,8 +187,7 @@ export const mutants: readonly Mutant[] = [
     ],
   },
   one('two configuration changes at a time', `${raft}/raft.ts`, {
-    'if (state.commitIndex < Math.max(configurationIndex, leadership.startIndex)) {':
-      'if (configurationIndex < 0) {',
+    'if (!mayChangeConfiguration(state, leadership))': 'if (!mayChangeConfiguration)',
   }),
   one('non-voters count for the commit index', `${raft}/membership/quorum.ts`, {
     "if (server.suffrage === 'voter') insert(": 'insert(',

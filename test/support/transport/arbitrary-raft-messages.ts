@@ -13,6 +13,9 @@ const bytes = (minLength: number) =>
     .oneof({ weight: 9, arbitrary: fc.constant(40) }, { weight: 1, arbitrary: fc.constant(70_000) })
     .chain((maxLength) => fc.uint8Array({ minLength, maxLength }).map(asDecoded));
 
+const directoryId = '0123456789abcdef';
+const toDirectory = { id: 'node-2', directoryId, address: '10.0.0.2:8400', commitIndex: 9 };
+
 export const raftConfiguration: fc.Arbitrary<Configuration> = fc
   .uniqueArray(fc.nat(1000), { minLength: 1, maxLength: 7 })
   .chain((ids) =>
@@ -21,6 +24,8 @@ export const raftConfiguration: fc.Arbitrary<Configuration> = fc
         ...ids.map((id, position) =>
           fc.record({
             id: fc.constant(`node-${id}`),
+            ...(id % 2 === 1 && { directoryId: fc.constant(directoryId) }),
+            ...(id % 3 === 1 && { isReturning: fc.constant(true as const) }),
             address: fc.constant(`10.0.0.${id}:8400`),
             suffrage: fc.constantFrom(
               ...(position === 0 ? (['voter'] as const) : (['voter', 'nonvoter'] as const)),
@@ -101,6 +106,7 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
         entries: [],
         leaderCommit: 0,
         heartbeat: true,
+        toDirectory,
       }),
       fc.record({
         type: fc.constant('requestVote' as const),
@@ -108,7 +114,12 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
         lastLogTerm: index,
         leadershipTransfer: fc.boolean(),
       }),
-      fc.record({ type: fc.constant('preVote' as const), lastLogIndex: index, lastLogTerm: index }),
+      fc.record({
+        type: fc.constant('preVote' as const),
+        lastLogIndex: index,
+        lastLogTerm: index,
+        toDirectory: fc.constantFrom(toDirectory, undefined),
+      }),
       fc.record({
         type: fc.constant('installSnapshot' as const),
         snapshot: fc.record({ index: term, configuration: raftConfiguration }).map((meta) => ({
@@ -119,7 +130,11 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
       }),
       // A TimeoutNow has no term on the wire.
       fc.constant({ type: 'timeoutNow' as const, term: 0 }),
-      fc.record({ type: fc.constant('readIndex'), mayVote: fc.constantFrom(true, undefined) }),
+      fc.record({
+        type: fc.constant('readIndex'),
+        mayVote: fc.constantFrom(true, undefined),
+        directoryId: fc.constantFrom(directoryId, undefined),
+      }),
     )
     .map((specific) => ({ ...common, ...specific })),
 );
@@ -148,7 +163,7 @@ function responseWith(
     also,
   }: typeof answerContent extends fc.Arbitrary<infer T> ? T : never,
 ): RaftResponse {
-  const base = { ...common, term: ownTerm };
+  const base = { ...common, term: ownTerm, ...(also && { directoryId, isBlank: true }) };
   switch (request.type) {
     case 'appendEntries':
       return {
@@ -162,7 +177,7 @@ function responseWith(
     case 'requestVote':
       return { ...base, type: 'requestVoteResponse', granted: yes };
     case 'preVote':
-      return { ...base, type: 'preVoteResponse', granted: yes };
+      return { ...base, type: 'preVoteResponse', granted: yes, ...(also && { toDirectory }) };
     case 'installSnapshot':
       return { ...base, type: 'installSnapshotResponse', success: yes };
     case 'timeoutNow':

@@ -1,7 +1,9 @@
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { entryTypes } from '../entry.ts';
 import type { AppendEntries } from '../messages.ts';
-import type { RaftState } from '../state.ts';
+import { clusterInLog, type RaftState } from '../state.ts';
 import { type Configuration, isVoter, type ServerId, votersOf } from './configuration.ts';
+import { committedDirectory, recordsOtherDirectory } from './directory.ts';
 import { relocatedFrom } from './relocation.ts';
 
 /**
@@ -12,7 +14,9 @@ import { relocatedFrom } from './relocation.ts';
  * - acknowledges only entries that are already committed, and never heartbeats, so that no commit or
  *   read depends on it. It may previously have promised not to follow this leader.
  *
- * A node stays blank, across restarts, until one of these conditions holds:
+ * A node stays blank, across restarts, until a committed configuration records its data directory. The leader does that
+ * only for a non-voter (record-directories.ts). Below the cluster version that records directories, one of these
+ * conditions must hold instead:
  *
  * - It is not a voter in the leader's committed configuration. None of its votes count then, and a
  *   leader that later promotes it relies only on its state from that point on.
@@ -34,6 +38,8 @@ export function isBlank({ persistence }: RaftState): boolean {
 
 /** Whether this node may vote: its vote counts, and there is no risk of it voting twice in one term. */
 export function mayVote(state: RaftState): boolean {
+  if (recordsOtherDirectory(state.membership.configuration, state.id, state.directoryId))
+    return false;
   return !isBlank(state) && relocatedFrom(state) === undefined;
 }
 
@@ -52,16 +58,30 @@ export function withholdsSuccess(state: RaftState, request: AppendEntries): bool
  */
 export function clearBlankIfSafe(state: RaftState, request: AppendEntries): void {
   if (!isBlank(state) || request.heartbeat) return;
-  const known = committedConfiguration(state, request);
-  if (known !== undefined && !isVoter(known, state.id)) {
-    clearBlank(state, `it is no voter in the configuration at entry ${request.leaderCommit}`);
-  } else if (known !== undefined && isVoterPair(state, known, request.from)) {
-    clearBlank(state, `${request.from}, the only other voter, leads`);
-  } else if (known !== undefined && isNewlyAddedVoter(state, request)) {
-    clearBlank(state, `${request.from} has just made it a voter`);
-  } else if (hasLaterCommit(state, request)) {
-    clearBlank(state, `entry ${state.commitIndex} was committed without it`);
+  const recorded = committedDirectory(state, state.id);
+  if (recorded !== undefined) {
+    if (recorded.directoryId === state.directoryId)
+      clearBlank(state, 'its data directory is recorded');
+    return;
   }
+  const cause = causeWithoutDirectories(state, request);
+  // Check the version last, because that searches the log.
+  if (cause !== undefined && (clusterInLog(state)?.version ?? 0) < clusterVersions.directories)
+    clearBlank(state, cause);
+}
+
+function causeWithoutDirectories(state: RaftState, request: AppendEntries): string | undefined {
+  const known = committedConfiguration(state, request);
+  if (known !== undefined) {
+    if (!isVoter(known, state.id))
+      return `it is no voter in the configuration at entry ${request.leaderCommit}`;
+    if (isVoterPair(state, known, request.from))
+      return `${request.from}, the only other voter, leads`;
+    if (isNewlyAddedVoter(state, request)) return `${request.from} has just made it a voter`;
+  }
+  return hasLaterCommit(state, request)
+    ? `entry ${state.commitIndex} was committed without it`
+    : undefined;
 }
 
 /**

@@ -1,5 +1,4 @@
 import {
-  type ClusterIdentity,
   clusterVersions,
   decodeClusterIdentity,
   encodeClusterIdentity,
@@ -62,19 +61,6 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
   });
 }
 
-/**
- * Returns the cluster identity according to the log, committed or not. On a new leader the result is up to date,
- * because its log contains every committed entry.
- */
-export function clusterInLog({ persistence, log }: RaftState): ClusterIdentity | undefined {
-  let { cluster } = persistence.hardState;
-  log.some(({ type, data }) => {
-    if (type === entryTypes.cluster) cluster = identityAfter(cluster, decodeClusterIdentity(data));
-    return false;
-  });
-  return cluster;
-}
-
 /** Persists the cluster identity when a committed entry changes it. */
 export function adoptCluster({ persistence }: RaftState, committed: readonly Entry[]): void {
   for (const { type, data } of committed) {
@@ -111,7 +97,7 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   const id = leadership.cluster?.id ?? newClusterId(state.random);
   const cluster = { id, version: next };
   leadership.cluster = cluster;
-  appendAsLeader(state, leadership, [
+  leadership.versionIndex = appendAsLeader(state, leadership, [
     { type: entryTypes.cluster, data: encodeClusterIdentity(cluster) },
   ]);
 }

@@ -1,5 +1,14 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { decode, encode, int, list, struct, text } from '../../../shared/msgpack/codec.ts';
+import {
+  bool,
+  decode,
+  encode,
+  int,
+  list,
+  omitEmpty,
+  struct,
+  text,
+} from '../../../shared/msgpack/codec.ts';
 
 const limits = { serversMax: 1024 } as const;
 
@@ -17,6 +26,10 @@ export interface Server {
    */
   readonly address: string;
   readonly suffrage: Suffrage;
+  /** The ID of the server's data directory, once the leader has recorded it (directory.ts). */
+  readonly directoryId?: string;
+  /** Set on a voter that was demoted only to replace its data directory, and that the leader will promote again. */
+  readonly isReturning?: true;
 }
 
 /**
@@ -59,13 +72,15 @@ export function findConfigurationError(configuration: Configuration): string | u
   return votersOf(configuration).length === 0 ? 'no voter would remain' : undefined;
 }
 
-/** Encodes a configuration entry byte for byte as hashicorp/raft does (raft-wire §4). */
+/** Encodes a configuration entry. Without directory IDs, the bytes match hashicorp/raft's (raft-wire §4). */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return encode(wireConfiguration, {
     Servers: configuration.servers.map((server) => ({
       Address: server.address,
       ID: server.id,
       Suffrage: server.suffrage === 'voter' ? suffrages.voter : suffrages.nonvoter,
+      DirectoryID: server.directoryId ?? '',
+      Returning: server.isReturning ?? false,
     })),
   });
 }
@@ -81,7 +96,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
 }
 
 function serverFrom(server: (typeof wireServer)['zero']): Server {
-  const { Address, ID, Suffrage } = server;
+  const { Address, ID, Suffrage, DirectoryID, Returning } = server;
   if (Suffrage < suffrages.voter || Suffrage > suffrages.staging) {
     throw new MokvError('CORRUPT', `malformed configuration: unknown suffrage ${Suffrage}`);
   }
@@ -90,9 +105,17 @@ function serverFrom(server: (typeof wireServer)['zero']): Server {
     id: ID,
     address: Address,
     suffrage: Suffrage === suffrages.voter ? 'voter' : 'nonvoter',
+    ...(DirectoryID === '' ? {} : { directoryId: DirectoryID }),
+    ...(Returning ? { isReturning: true } : {}),
   };
 }
 
 const suffrages = { voter: 0, nonvoter: 1, staging: 2 } as const;
-const wireServer = struct({ Address: text, ID: text, Suffrage: int });
+const wireServer = struct({
+  Address: text,
+  ID: text,
+  Suffrage: int,
+  DirectoryID: omitEmpty(text),
+  Returning: omitEmpty(bool),
+});
 const wireConfiguration = struct({ Servers: list(wireServer, limits.serversMax) });

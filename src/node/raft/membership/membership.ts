@@ -68,6 +68,11 @@ export class Membership {
     return other < 0 ? undefined : known[other + 1]?.configurationIndex;
   }
 
+  /** Returns the index of the newest known configuration that matches, or 0. */
+  lastIndexWhere(matches: (configuration: Configuration) => boolean): number {
+    return this.#history.findLast((known) => matches(known.configuration))?.configurationIndex ?? 0;
+  }
+
   /** Records any configurations among the newly appended entries. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
@@ -145,14 +150,16 @@ function withAddresses(
 
 function serverAfter(server: Server | undefined, change: ServerChange): Server | undefined {
   const { id } = change;
+  // An explicit promotion or demotion replaces the automatic promotion of a returning voter.
+  const { isReturning: _, ...kept } = server ?? {};
   switch (change.type) {
     case 'addVoter':
-      return { id, address: change.address, suffrage: 'voter' };
+      return { ...kept, id, address: change.address, suffrage: 'voter' };
     case 'addNonvoter':
       // An existing voter stays a voter; only demoteVoter demotes it.
-      return { id, address: change.address, suffrage: server?.suffrage ?? 'nonvoter' };
+      return { ...server, id, address: change.address, suffrage: server?.suffrage ?? 'nonvoter' };
     case 'demoteVoter':
-      return server && { ...server, suffrage: 'nonvoter' };
+      return server && { ...kept, id, address: server.address, suffrage: 'nonvoter' };
     case 'removeServer':
       return undefined;
   }
@@ -171,7 +178,11 @@ function replaceServer(
 }
 
 function equal(one: Server, other: Server): boolean {
-  return one.address === other.address && one.suffrage === other.suffrage;
+  return (
+    one.address === other.address &&
+    one.suffrage === other.suffrage &&
+    one.isReturning === other.isReturning
+  );
 }
 
 function invalid(reason: string): RaftRejection {
