@@ -1,3 +1,5 @@
+import type { CrashPoint } from './faults/fault.ts';
+
 /** Coverage marks for rare events. With `--marks`, a run fails if any of them is never hit. */
 export const markNames = [
   'ackedWrite',
@@ -31,12 +33,14 @@ export const markNames = [
   'damagedDiskStartedAnyway',
   'damagedServerReplaced',
   'deadlineOfClient',
+  'directoryReplaced',
   'diskWiped',
   'wipedServerReadded',
   'demotedVoter',
   'diskCopied',
   'diskErrorStoppedNode',
   'duplicateRequestDelivered',
+  'earlierDiskReturned',
   'electionWon',
   'heldMessagesAfterPartition',
   'installInterrupted',
@@ -67,6 +71,7 @@ export const markNames = [
   'readWaitedForApply',
   'removedNodeReturned',
   'removedNodeCampaigned',
+  'replacedDirectoryStopped',
   'replacedProposalAnswered',
   'requestForgotten',
   'restartAfterSegmentsWereRemoved',
@@ -120,6 +125,17 @@ export const markNames = [
 ] as const;
 
 export type MarkName = (typeof markNames)[number];
+
+export const marksOfPoints: Readonly<Record<CrashPoint, MarkName>> = {
+  beforeWrite: 'crashBeforeWrite',
+  afterWriteBeforeAnswer: 'crashAfterWriteBeforeAnswer',
+  afterSend: 'crashAfterSend',
+  snapshotSaved: 'crashDuringSnapshotSaved',
+  snapshotReceived: 'crashDuringSnapshotReceived',
+  whileSyncingLog: 'crashDuringSyncOfLog',
+  whileSyncingSnapshot: 'crashDuringSyncOfSnapshot',
+  whileStarting: 'crashDuringStart',
+};
 
 export class Marks {
   readonly counts = new Map<MarkName, number>();

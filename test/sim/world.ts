@@ -82,6 +82,8 @@ export interface SimMachine {
   /** Crashes the machine if a crash is armed at this point. Returns whether it crashed. */
   reached(point: CrashPoint): boolean;
   failed(process: RunningProcess, error: unknown): void;
+  /** Called when the node has learned that the directory `by` replaced the one that it runs on. */
+  replaced(process: RunningProcess, by: string): void;
 }
 
 export interface RunningProcess {
@@ -150,8 +152,12 @@ export interface Connection {
 export interface Observer {
   started(machine: SimMachine, found: RecoveredState): void;
   refusedToStart(machine: SimMachine, error: Error): void;
-  /** Called when the machine's disk is wiped. */
-  wiped(machine: SimMachine): void;
+  /** Called when the machine's disk is wiped. Returns a function to call if that disk is put back after another wipe. */
+  wiped(machine: SimMachine): () => void;
+  /** Called when a node stops because its data directory was replaced. */
+  replaced(machine: SimMachine, directoryId: string | undefined): void;
+  /** Whether the committed cluster version records data directories. */
+  readonly recordsDirectories: boolean;
   diskOf(machine: SimMachine): LogView;
   died(process: RunningProcess): void;
   crashedAt(machine: SimMachine, point: CrashPoint): void;

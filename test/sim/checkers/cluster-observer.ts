@@ -4,12 +4,14 @@ import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { Output, RaftEvent } from '../../../src/node/raft/output.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { ReplicaObserver } from '../../../src/node/replica/ports.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import type { CrashPoint } from '../faults/fault.ts';
 import { segmentNumbersOf } from '../machine/data-directory.ts';
-import type { MarkName } from '../marks.ts';
+import { type MarkName, marksOfPoints } from '../marks.ts';
 import type { Observer, RecoveredState, RunningProcess, SimMachine, World } from '../world.ts';
 import { Commits } from './commits.ts';
 import { CommittedLog } from './committed-log.ts';
+import { Directories } from './directories.ts';
 import { Elections } from './elections.ts';
 import { Lags } from './lags.ts';
 import { LogMatching } from './log-matching.ts';
@@ -24,7 +26,7 @@ const limits = {
   entriesBetweenComparisons: 64,
 } as const;
 
-/** Observes the whole cluster and feeds the checkers: invariants I1 to I12, I18 and I20 to I22. */
+/** Observes the whole cluster and feeds the checkers: invariants I1 to I12, I18, I20 to I22 and I32. */
 export class ClusterObserver implements Observer {
   readonly committedLog = new CommittedLog();
   readonly elections = new Elections();
@@ -38,6 +40,7 @@ export class ClusterObserver implements Observer {
   readonly #issued = new Map<string, LogView>();
   /** The snapshot from which each node last started. */
   readonly #snapshots = new Map<string, number>();
+  readonly #directories = new Directories();
   readonly #matching = new LogMatching();
   readonly #processes = new Map<RunningProcess, ProcessView>();
   /** The highest cluster version that each server has ever supported. */
@@ -105,13 +108,30 @@ export class ClusterObserver implements Observer {
     this.#record('start', machine.id, [term, found.lastIndex]);
   }
 
-  wiped(machine: SimMachine): void {
-    this.commits.wiped(machine.id, this.diskOf(machine));
+  get recordsDirectories(): boolean {
+    const { committedLog } = this;
+    return committedLog.versionAt(committedLog.lastIndex) >= clusterVersions.directories;
+  }
+
+  wiped(machine: SimMachine): () => void {
+    const synced = this.diskOf(machine);
+    const issued = this.#issued.get(machine.id) ?? synced;
+    this.commits.wiped(machine.id, synced);
     this.elections.wiped(machine.id);
     this.#disks.set(machine.id, new LogView());
     this.#issued.delete(machine.id);
     this.#record('wiped', machine.id, [0, 0]);
     this.#hit('diskWiped');
+    return () => {
+      this.#disks.set(machine.id, synced.copy());
+      this.#issued.set(machine.id, issued.copy());
+    };
+  }
+
+  replaced({ id }: SimMachine, directoryId: string | undefined): void {
+    this.#directories.stopped(id, directoryId);
+    this.#record('replaced', id, [0, 0]);
+    this.#hit('replacedDirectoryStopped');
   }
 
   refusedToStart(machine: SimMachine, { message }: Error): void {
@@ -317,11 +337,13 @@ export class ClusterObserver implements Observer {
     if (view.leaderTerm === 0) return;
     const { commitIndex, configuration } = process.raft;
     view.commits(commitIndex);
+    if (commitIndex > this.commits.index) this.#directories.committed(process.raft);
     const { node, leaderTerm: term } = view;
     this.commits.committed({ node, term, commitIndex, configuration });
   }
 
   #blanknessEnded(node: string, cause: string): void {
+    if (cause === 'its data directory is recorded') return;
     this.#hit(cause.startsWith('it is no voter') ? 'blankNodeWasOutsider' : 'blankVoterSawNews');
     const index = /^entry (\d+) was committed/.exec(cause)?.[1];
     if (index !== undefined) this.commits.committedWithout(node, Number(index));
@@ -329,6 +351,7 @@ export class ClusterObserver implements Observer {
 
   #event(process: RunningProcess, view: ProcessView, event: RaftEvent): void {
     if (event.type === 'blanknessEnded') this.#blanknessEnded(view.node, event.cause);
+    if (event.type === 'peerReplaced') this.#hit('directoryReplaced');
     if (event.type !== 'roleChanged') return;
     const { role, term } = event;
     const { node } = view;
@@ -405,17 +428,6 @@ export class ClusterObserver implements Observer {
     trace.record(scheduler.now, kind, node, numbers);
   }
 }
-
-const marksOfPoints: Readonly<Record<CrashPoint, MarkName>> = {
-  beforeWrite: 'crashBeforeWrite',
-  afterWriteBeforeAnswer: 'crashAfterWriteBeforeAnswer',
-  afterSend: 'crashAfterSend',
-  snapshotSaved: 'crashDuringSnapshotSaved',
-  snapshotReceived: 'crashDuringSnapshotReceived',
-  whileSyncingLog: 'crashDuringSyncOfLog',
-  whileSyncingSnapshot: 'crashDuringSyncOfSnapshot',
-  whileStarting: 'crashDuringStart',
-};
 
 /** Messages that count as leader contact. A leader that steps down measures from the last responses it received. */
 const signsOfLeader: ReadonlySet<RaftMessage['type']> = new Set([

@@ -209,6 +209,15 @@ export const faultClasses = {
       clusterVersion: dice.chance(0.8) ? clusterVersions.current : clusterVersions.first,
     }),
   },
+  earlierDisk: {
+    everyMs: 2000,
+    draw: (dice) => ({
+      type: 'earlierDisk',
+      victim: anyone(dice),
+      forMs: dice.magnitude(500, 10_000),
+      isPowerCut: dice.chance(0.5),
+    }),
+  },
 } as const satisfies Record<string, FaultClass>;
 
 export type FaultClassName = keyof typeof faultClasses;

@@ -110,6 +110,16 @@ export type Fault =
   | { readonly type: 'loseDisk'; readonly victim: Victim }
   /** The node restarts immediately with the same name and an empty data directory. */
   | { readonly type: 'wipeDisk'; readonly victim: Victim }
+  /**
+   * The node restarts on a disk that it had before a wipe. With `isPowerCut`, all other nodes restart too, and the
+   * leader comes back last.
+   */
+  | {
+      readonly type: 'earlierDisk';
+      readonly victim: Victim;
+      readonly forMs: number;
+      readonly isPowerCut: boolean;
+    }
   /** Like `wipeDisk`, but the node bootstraps a new cluster before the old one reaches it. */
   | { readonly type: 'foundAgain'; readonly victim: Victim; readonly forMs: number }
   /** A second node with the same name runs on a copy of the victim's disk, at another address. */

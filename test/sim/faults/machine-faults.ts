@@ -9,7 +9,7 @@ import type { Outsiders } from './outsiders.ts';
 /** The faults that affect one machine. */
 export type MachineFault = Exclude<
   Extract<Fault, { readonly victim: unknown }>,
-  { readonly type: 'dropConnections' | 'dropLarge' }
+  { readonly type: 'dropConnections' | 'dropLarge' | 'earlierDisk' }
 >;
 
 export interface MachineFaultContext {

@@ -60,6 +60,9 @@ export class Nemesis {
       case 'membership':
         operator.change(fault.change, fault.place);
         break;
+      case 'earlierDisk':
+        this.#returnEarlierDisk(fault);
+        break;
       case 'returnRemoved':
         this.#returnRemoved(fault.place, fault.forMs);
         break;
@@ -169,6 +172,22 @@ export class Nemesis {
       machine.move(next ?? world.newAddress(), downMs);
     });
     world.marks.hit('wholeClusterMoved');
+  }
+
+  /** If no machine has had another disk yet, wipes the victim, so that the next such fault finds one. */
+  #returnEarlierDisk({ victim, forMs, isPowerCut }: Fault & { type: 'earlierDisk' }): void {
+    const { operator, watch } = this.#options;
+    const replaced = this.#up().filter(({ hasEarlierDisk }) => hasEarlierDisk);
+    const machine = replaced[Math.floor(victim.place * replaced.length)] ?? this.#find(victim);
+    if (machine === undefined || !operator.mayDamage(machine)) return;
+    if (!machine.hasEarlierDisk) {
+      machine.wipe();
+      return;
+    }
+    const leader = watch.leaderOf()?.machine;
+    for (const other of isPowerCut ? this.#up() : [])
+      if (other !== machine) other.crash(other === leader ? forMs : 0);
+    machine.bootEarlierDisk(forMs);
   }
 
   #returnRemoved(place: number, forMs: number): void {

@@ -325,10 +325,13 @@ export class Operator {
     }
   }
 
-  /** Whether the machine cannot vote because its disk is corrupted or was wiped. */
+  /** Whether the machine cannot vote because its disk is corrupted, wiped or outdated. */
   #isLost(id: string): boolean {
     const machine = this.#options.machines.find((one) => one.id === id);
-    return machine?.condition === 'damaged' || machine?.isBlank === true;
+    return (
+      machine !== undefined &&
+      (machine.condition === 'damaged' || machine.isBlank || machine.isOnEarlierDisk)
+    );
   }
 
   #isDamaged(id: string): boolean {

@@ -141,6 +141,7 @@ export type Outsider = 'secondCluster' | 'copy' | 'recovered';
  * - A node recovered from such a copy accepts no requests at all.
  */
 class OutsiderObserver implements Observer {
+  readonly recordsDirectories = false;
   readonly #kind: Outsider;
   readonly #onEvent: (event: RaftEvent) => void;
   /** IDs of requests for which a success response would count toward a commit or leadership quorum. */
@@ -216,7 +217,11 @@ class OutsiderObserver implements Observer {
 
   started(): void {}
   refusedToStart(): void {}
-  wiped(): void {}
+  wiped(): () => void {
+    return () => {};
+  }
+
+  replaced(): void {}
   died(): void {}
   crashedAt(): void {}
   stepped(): void {}

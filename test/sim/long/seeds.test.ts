@@ -9,6 +9,7 @@ const expectedMarks: MarkName[] = [
   'tornWrite',
   'lostWrite',
   'restartAfterSegmentsWereRemoved',
+  'replacedDirectoryStopped',
   'leafSplit',
   'branchSplit',
   'leavesJoined',

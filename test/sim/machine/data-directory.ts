@@ -22,6 +22,11 @@ export function formatOf(root: Directory): number {
   return file instanceof File ? JSON.parse(file.bytes.toString()).format : clusterVersions.first;
 }
 
+export function directoryIdOf(root: Directory): string | undefined {
+  const file = root.find(nodeFileIn(dataDir));
+  return file instanceof File ? JSON.parse(file.bytes.toString()).directoryId : undefined;
+}
+
 export function segmentNumbersOf(root: Directory): readonly number[] {
   const log = root.find(logDir);
   const names = log instanceof Directory ? [...log.entries.keys()] : [];

@@ -7,7 +7,7 @@ import type { CrashPoint } from '../faults/fault.ts';
 import { Directory } from '../system/files.ts';
 import type { Condition, DiskFaults, RunningProcess, SimMachine, World } from '../world.ts';
 import { Clock } from './clock.ts';
-import { dataDir, formatOf, partOf } from './data-directory.ts';
+import { dataDir, directoryIdOf, formatOf, partOf } from './data-directory.ts';
 import { ProcessSystem } from './process-system.ts';
 import { SimProcess } from './sim-process.ts';
 
@@ -23,6 +23,14 @@ export interface MachinePlace {
   readonly address: string;
   /** The initial disk contents. */
   readonly root?: Directory;
+}
+
+/** A disk that was taken out of its machine. */
+interface ShelvedDisk {
+  readonly root: Directory;
+  readonly isCorrupted: boolean;
+  /** Tells the observer that the disk is back. */
+  readonly restore: () => void;
 }
 
 /** A simulated machine: its name, address, disk, clock and running process, if any. */
@@ -43,6 +51,10 @@ export class Machine implements SimMachine {
   #system: ProcessSystem | undefined;
   #condition: Condition = 'down';
   isCorrupted = false;
+  /** The disks from before each wipe, if the cluster recorded directories by then. Older ones may not return. */
+  readonly #shelf: ShelvedDisk[] = [];
+  /** The machine's real disk, while it runs on an earlier one. */
+  #realDisk: ShelvedDisk | undefined;
   #armed: { readonly point: CrashPoint; readonly downMs: number } | undefined;
   #late = { untilMs: 0, byMs: 0 };
   /** Incremented to cancel pending starts, so that only the latest one runs. */
@@ -90,6 +102,14 @@ export class Machine implements SimMachine {
     return blank === true || term === 0;
   }
 
+  get hasEarlierDisk(): boolean {
+    return this.#shelf.length > 0;
+  }
+
+  get isOnEarlierDisk(): boolean {
+    return this.#realDisk !== undefined;
+  }
+
   get isUp(): boolean {
     return this.#condition === 'up';
   }
@@ -104,10 +124,16 @@ export class Machine implements SimMachine {
     }
     this.#open(async ({ storage, durable }, system) => {
       const store = await loadStore(storage, durable.snapshot);
+      const hasId = this.#clusterVersion >= clusterVersions.directories;
+      const directoryId = hasId ? await storage.directoryId() : undefined;
       await storage.watchFiles();
       this.#condition = 'up';
       this.#world.watch.started(this, { durable, store });
-      this.#process = new SimProcess(this, { system, storage, durable, store }, this.#world);
+      this.#process = new SimProcess(
+        this,
+        { system, storage, directoryId, durable, store },
+        this.#world,
+      );
     });
   }
 
@@ -190,10 +216,59 @@ export class Machine implements SimMachine {
     if (!this.#stopProcess()) return false;
     this.#condition = 'displaced';
     this.#cancelStart();
+    const disk = this.#takeDisk();
+    if (this.#world.watch.recordsDirectories) this.#shelf.push(disk);
+    this.#realDisk = undefined;
+    return true;
+  }
+
+  /** Restarts the node on the disk that it had before its last wipe, for at most `forMs`. */
+  bootEarlierDisk(forMs: number): void {
+    const earlier = this.#shelf.at(-1);
+    if (earlier === undefined || this.isOnEarlierDisk) return;
+    const real = this.#swapDisk(earlier);
+    this.#realDisk = real;
+    this.#world.marks.hit('earlierDiskReturned');
+    this.#world.scheduler.after(forMs, () => this.#realDisk === real && this.#bootRealDisk());
+  }
+
+  /** The node stops, and the operator starts it on the directory that replaced this one. */
+  replaced(process: RunningProcess, by: string): void {
+    const { watch, scheduler } = this.#world;
+    watch.replaced(this, directoryIdOf(this.root));
+    scheduler.after(0, () => {
+      if (process !== this.#process) return;
+      const replacement = this.#shelf.find(({ root }) => directoryIdOf(root) === by);
+      this.#realDisk = undefined;
+      if (replacement === undefined) this.retire();
+      else this.#swapDisk(replacement);
+    });
+  }
+
+  #bootRealDisk(): void {
+    const real = this.#realDisk;
+    this.#realDisk = undefined;
+    if (real !== undefined && (this.isUp || this.#condition === 'down')) this.#swapDisk(real);
+  }
+
+  /** Restarts the node on a shelved disk, and returns the disk that takes its place on the shelf. */
+  #swapDisk(disk: ShelvedDisk): ShelvedDisk {
+    this.#stopProcess();
+    const removed = this.#takeDisk();
+    this.#shelf[this.#shelf.indexOf(disk)] = removed;
+    this.root = disk.root;
+    this.isCorrupted = disk.isCorrupted;
+    disk.restore();
+    this.#condition = 'down';
+    this.startAfter(limits.startMs);
+    return removed;
+  }
+
+  #takeDisk(): ShelvedDisk {
+    const { root, isCorrupted } = this;
     this.root = new Directory();
     this.isCorrupted = false;
-    this.#world.watch.wiped(this);
-    return true;
+    return { root, isCorrupted, restore: this.#world.watch.wiped(this) };
   }
 
   startEmpty(): void {
@@ -240,6 +315,7 @@ export class Machine implements SimMachine {
     this.#process?.resume();
     this.#system?.finishSlowSyncs();
     this.#clusterVersion = clusterVersions.current;
+    this.#bootRealDisk();
     if (this.#condition === 'down') this.start();
     else if (this.isUp && this.#process?.clusterVersion !== this.#clusterVersion) this.crash(0);
   }

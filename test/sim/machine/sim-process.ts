@@ -1,6 +1,7 @@
 import type { KeyRange } from '../../../src/node/kv/key-range.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
+import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
 import {
   isRequest,
   type RaftMessage,
@@ -31,6 +32,7 @@ import type { ProcessSystem } from './process-system.ts';
 export interface Opened extends RecoveredState {
   readonly system: ProcessSystem;
   readonly storage: Storage;
+  readonly directoryId: string | undefined;
 }
 
 /**
@@ -71,6 +73,7 @@ export class SimProcess implements RunningProcess {
     this.raft = new ObservedRaft(this, world, {
       id: machine.id,
       address: machine.address,
+      directoryId: opened.directoryId,
       settings: profile.settings,
       random: seededRandom(Math.floor(dice.process.random() * 2 ** 32)),
       clusterVersion: this.clusterVersion,
@@ -305,6 +308,9 @@ class ObservedRaft extends Raft {
   override takeOutput(): Output {
     const output = super.takeOutput();
     this.#world.watch.outputTaken(this.#process, output);
+    for (const event of output.events)
+      if (event.type === 'replaced')
+        this.#process.machine.replaced(this.#process, event.by.directoryId);
     return output;
   }
 
@@ -313,6 +319,7 @@ class ObservedRaft extends Raft {
     super.step(message, now);
     // Skip pre-vote responses, which may carry a term that no node has reached.
     if (isRequest(message) || message.type === 'preVoteResponse') return;
+    if (recordsOtherDirectory(this.configuration, message.from, message.directoryId)) return;
     check(
       message.clusterId !== this.clusterId || message.term <= this.status(now).term,
       'I6',
