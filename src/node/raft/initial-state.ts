@@ -17,6 +17,8 @@ export interface RaftOptions {
   readonly address: string;
   /** The ID of this node's data directory. Omit it to behave like a release without such IDs. */
   readonly directoryId?: string | undefined;
+  /** Whether a node that started with an empty disk knows that it can hold the data. True by default. */
+  readonly isAdmitted?: () => boolean;
   readonly settings: RaftSettings;
   readonly random: Random;
   /** The highest cluster version that this build supports. */
@@ -45,6 +47,7 @@ export function initialState(options: RaftOptions): RaftState {
     id,
     address,
     directoryId,
+    isAdmitted: options.isAdmitted ?? (() => true),
     isReplaced: false,
     ownAddresses: new Set([address]),
     addressInRequest: undefined,

@@ -24,6 +24,7 @@ export interface RaftState {
   readonly id: ServerId;
   address: string;
   readonly directoryId: string | undefined;
+  readonly isAdmitted: () => boolean;
   /** Set once this node has reported that its data directory was replaced (membership/directory.ts). */
   isReplaced: boolean;
   /**

@@ -391,11 +391,12 @@ function createQuota(
   return new StoreQuota(() => replica.summary, own, storeBytesMax);
 }
 
-function createRaft({ config, durable, directoryId }: ReplicaParts): Raft {
+function createRaft({ config, durable, directoryId, admission }: ReplicaParts): Raft {
   return new Raft({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
     directoryId,
+    isAdmitted: () => !admission.isPending,
     settings: withElectionTimeout(
       withLogBytes(defaultRaftSettings, config.memory.floors.log),
       config.electionTimeoutMs,

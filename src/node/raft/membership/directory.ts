@@ -30,14 +30,16 @@ export function isFromReplacedDirectory(state: RaftState, response: RaftResponse
 
 /**
  * Returns the directory ID to send in responses. A node that started with an empty disk thereby asks to replace the
- * recorded directory, so it waits until it runs at the member's address. Elsewhere, it may be a duplicate of a member
- * that is still running (relocation.ts).
+ * recorded directory, so it waits until it knows that it can hold the data, and runs at the member's address.
+ * Elsewhere, it may be a duplicate of a member that is still running (relocation.ts).
  */
 export function reportedDirectoryId(state: RaftState): string | undefined {
   const { id, directoryId, membership, persistence } = state;
   if (!persistence.hardState.blank) return directoryId;
   const isListed = serverOf(membership.configuration, id) !== undefined;
-  return isListed && relocatedFrom(state) === undefined ? directoryId : undefined;
+  return isListed && state.isAdmitted() && relocatedFrom(state) === undefined
+    ? directoryId
+    : undefined;
 }
 
 /** Returns the server's data directory according to the committed configuration, if one is recorded. */
