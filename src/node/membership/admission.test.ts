@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
 import { loadConfig } from '../config/load-config.ts';
+import type { Member } from '../gossip/core/output.ts';
 import { fixedBudget } from '../memory/member-budget.ts';
 import { StoreQuota } from '../memory/store-quota.ts';
 import type { DurableState } from '../raft/persistence.ts';
@@ -29,7 +30,13 @@ async function start({ term = 0, isTemporary = false, otherMiB = 500, setting = 
   const onFailure = vi.fn();
   const withdraw = vi.fn(async () => undefined);
   const admission = await Admission.open(
-    { config, isTemporary, gossip: { withdraw }, log: new CapturedLog(), onFailure },
+    {
+      config,
+      isTemporary,
+      gossip: { withdraw, knownMembers: [{ name: 'n1' } as Member] },
+      log: new CapturedLog(),
+      onFailure,
+    },
     { hardState: { term } } as DurableState,
   );
   const budget = (name: string, size: number) =>
@@ -39,7 +46,12 @@ async function start({ term = 0, isTemporary = false, otherMiB = 500, setting = 
     const store = { bytes, footprint: { bytes, heapBytes: 1, legacyBytes: bytes } };
     const quota = new StoreQuota(() => store, budget('n2', 32), setting < 0 ? undefined : setting);
     quota.others = [budget('n1', otherMiB)];
-    const caughtUp = { isBlank: false, lagMs: 0, configuration: { servers: [] } };
+    const caughtUp = {
+      isBlank: false,
+      lagMs: 0,
+      leader: { id: 'n1' },
+      configuration: { servers: [] },
+    };
     admission.update({ ...caughtUp, ...status } as RaftStatus, store as StoreSummary, quota);
   };
   return { admission, update, onFailure, withdraw };
@@ -86,6 +98,12 @@ it.each([
   update(40, status);
   expect(admission.exemption).toBeUndefined();
   expect(onFailure).not.toHaveBeenCalled();
+});
+
+it('a node stays new until gossip has delivered the budget of its leader', async () => {
+  const { admission, update } = await start();
+  update(1, { leader: { id: 'n3', address: 'n3:1' } });
+  expect(admission.exemption).toBe('new');
 });
 
 it('a voter that has lost its disk is new', async () => {

@@ -29,7 +29,7 @@ export function isNewMember({ tags }: Member): boolean {
 interface AdmissionOptions {
   readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'memory'>;
   readonly isTemporary?: boolean | undefined;
-  readonly gossip: Pick<GossipAccess, 'withdraw'>;
+  readonly gossip: Pick<GossipAccess, 'withdraw' | 'knownMembers'>;
   readonly log: Logger;
   onFailure(error: unknown): void;
 }
@@ -70,6 +70,8 @@ export class Admission {
       checkStoreFits(config.memory, store.footprint);
       // Until the node has caught up, its store may hold keys that have since been deleted.
       if (status.lagMs === undefined) return;
+      // After a restart, Raft can catch up before gossip has delivered the other members' budgets.
+      if (!gossip.knownMembers.some(({ name }) => name === status.leader?.id)) return;
       checkCapacity(config.memory, store.bytes, quota.insufficientBytesMax);
     } catch (error) {
       // A new node stays a member, so that it can resume with more memory.

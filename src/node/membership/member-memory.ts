@@ -117,7 +117,7 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
   let ownTag = encodeMemoryTag(config, quota.own, admission.exemption);
   const advertise = (): void => {
     quota.own = computeMemberBudget(id, replica.memory, config.memory);
-    quota.isExempt = admission.exemption !== undefined;
+    quota.isExempt = admission.exemption !== undefined && quota.others.length > 0;
     const tag = encodeMemoryTag(config, quota.own, admission.exemption);
     if (tag !== ownTag) gossip.setTag(gossipTags.memory, tag);
     ownTag = tag;

@@ -46,7 +46,7 @@ export class StoreQuota {
   /** The known budgets of the other members. */
   others: readonly MemberBudget[] = [];
   own: MemberBudget;
-  /** Whether this node's own budget does not limit the store (membership/admission.ts). */
+  /** Whether only the other members' budgets limit the store (membership/admission.ts). */
   isExempt = false;
   readonly #store: () => QuotaStore;
   readonly #setting: number | undefined;
@@ -201,7 +201,7 @@ export class StoreQuota {
   }
 
   #all(): readonly MemberBudget[] {
-    return this.isExempt && this.others.length > 0 ? this.others : [this.own, ...this.others];
+    return this.isExempt ? this.others : [this.own, ...this.others];
   }
 
   /** Computed once per log entry, because every write is checked against it. */
