@@ -24,8 +24,14 @@ beforeEach(async () => {
 afterEach(() => rm(home, { recursive: true }));
 
 /** Starts a node with a budget of 32 MiB. `term` is 0 for an empty disk. */
-async function start({ term = 0, isTemporary = false, otherMiB = 500, setting = -1 } = {}) {
-  const flags = { 'data-dir': home, 'memory-max': '256MiB' };
+async function start({
+  term = 0,
+  isTemporary = false,
+  otherMiB = 500,
+  setting = -1,
+  seeds = 'n1:8401',
+} = {}) {
+  const flags = { 'data-dir': home, 'memory-max': '256MiB', 'start-join-addrs': seeds };
   const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n2' });
   const onFailure = vi.fn();
   const withdraw = vi.fn(async () => undefined);
@@ -104,6 +110,17 @@ it('a node stays new until gossip has delivered the budget of its leader', async
   const { admission, update } = await start();
   update(1, { leader: { id: 'n3', address: 'n3:1' } });
   expect(admission.exemption).toBe('new');
+});
+
+it('a node does not wait for gossip forever, or at all without seeds', async () => {
+  const status = { leader: { id: 'n3', address: 'n3:1' } };
+  const [seeded, alone] = [await start(), await start({ seeds: '' })];
+  alone.update(1, status);
+  expect(alone.admission.isPending).toBe(false);
+  seeded.update(1, status);
+  using _ = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_001);
+  seeded.update(1, status);
+  expect(seeded.admission.isPending).toBe(false);
 });
 
 it('a voter that has lost its disk is new', async () => {

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
-import type { NodeConfig } from '../config/node-config.ts';
+import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { checkCapacity, checkStoreFits } from '../memory/check-fit.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
@@ -13,6 +13,11 @@ import type { Logger } from '../runtime/logger.ts';
 import { exists, writeDataFile } from '../storage/directory.ts';
 import type { GossipAccess } from './gossip-access.ts';
 import { gossipTags } from './reconcile-steps.ts';
+
+const limits = {
+  /** How long a node that has caught up waits for gossip. It cannot vote meanwhile, and gossip may be blocked. */
+  budgetsMs: 10_000,
+} as const;
 
 /**
  * Why a node's memory does not limit the cluster. The node gossips this instead of its budget, so every leader learns
@@ -27,7 +32,10 @@ export function isNewMember({ tags }: Member): boolean {
 }
 
 interface AdmissionOptions {
-  readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'memory'>;
+  readonly config: Pick<
+    NodeConfig,
+    'dataDir' | 'nodeName' | 'memory' | 'startJoinAddresses' | 'managed'
+  >;
   readonly isTemporary?: boolean | undefined;
   readonly gossip: Pick<GossipAccess, 'withdraw' | 'knownMembers'>;
   readonly log: Logger;
@@ -44,6 +52,7 @@ export class Admission {
   /** Whether the node has yet to compare its memory with an up-to-date store. */
   isPending: boolean;
   readonly #options: AdmissionOptions;
+  #caughtUpAt: number | undefined;
 
   private constructor(options: AdmissionOptions, exemption: Exemption | undefined) {
     this.#options = options;
@@ -69,9 +78,7 @@ export class Admission {
     try {
       checkStoreFits(config.memory, store.footprint);
       // Until the node has caught up, its store may hold keys that have since been deleted.
-      if (status.lagMs === undefined) return;
-      // After a restart, Raft can catch up before gossip has delivered the other members' budgets.
-      if (!gossip.knownMembers.some(({ name }) => name === status.leader?.id)) return;
+      if (status.lagMs === undefined || this.#awaitsBudgets(status)) return;
       checkCapacity(config.memory, store.bytes, quota.insufficientBytesMax);
     } catch (error) {
       // A new node stays a member, so that it can resume with more memory.
@@ -81,6 +88,15 @@ export class Admission {
     }
     this.isPending = false;
     if (this.exemption === 'new') this.#admit();
+  }
+
+  /** Raft can catch up before gossip has delivered the other members' budgets. Without seeds, gossip comes later. */
+  #awaitsBudgets({ leader }: RaftStatus): boolean {
+    const { config, gossip } = this.#options;
+    const now = performance.now();
+    this.#caughtUpAt ??= now;
+    if (seedsOf(config).length === 0 || now - this.#caughtUpAt >= limits.budgetsMs) return false;
+    return !gossip.knownMembers.some(({ name }) => name === leader?.id);
   }
 
   #admit(): void {

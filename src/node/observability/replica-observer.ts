@@ -1,6 +1,5 @@
 import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
-import type { AuditLog } from '../audit/audit-log.ts';
 import type { Store } from '../kv/store.ts';
 import {
   type Configuration,
@@ -26,7 +25,6 @@ export interface ReplicaObserverOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly journal: Journal;
-  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
   readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'>;
   onApplied(store: Store): void;
   onLeaderKnown(): void;
@@ -34,6 +32,8 @@ export interface ReplicaObserverOptions {
   onClaimed(event: ForeignCluster): void;
   /** Called when another data directory has replaced this node's. */
   onReplaced(by: DirectoryRecord): void;
+  /** Called when this leader replaces a member's data directory. */
+  onPeerReplaced(member: string): void;
 }
 
 type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
@@ -53,11 +53,7 @@ export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaO
       if (event.type === 'leaderChanged' && event.leader !== undefined) options.onLeaderKnown();
       if (event.type === 'foreignCluster' && event.isClaimed) options.onClaimed(event);
       if (event.type === 'replaced') options.onReplaced(event.by);
-      if (event.type === 'peerReplaced')
-        options.audit.recordNodeAction('ReplaceMember', {
-          member: event.peer,
-          reason: 'new data directory',
-        });
+      if (event.type === 'peerReplaced') options.onPeerReplaced(event.peer);
     },
     writeDurable: (durationMs) => {
       metrics.writeDurable(durationMs);

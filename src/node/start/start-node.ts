@@ -50,7 +50,7 @@ import { watchRevocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
-import { identityFailures } from './identity-failures.ts';
+import { identityHandlers } from './identity-handlers.ts';
 import { ChangeFeed, clientAddresses, createLocalNode } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
@@ -135,7 +135,7 @@ async function startParts(
         readiness.check();
         forwarding.leaderChanged();
       }),
-    ...identityFailures(base, () => replica),
+    ...identityHandlers(base, () => replica),
   });
   const replica = await openReplica(shutdown, {
     ...base,
