@@ -9,9 +9,12 @@ export const directoryMutants: readonly Mutant[] = [
     'return recorded !== undefined && recorded !== directoryId;': 'return recorded === id;',
     'if (record.commitIndex <= ownIndex) return;': 'if (ownIndex >= 0) return;',
   }),
-  one('a replaced directory counts until it has stopped', `${raft}/step.ts`, {
-    'if (isFromReplacedDirectory(state, message))': 'if (!isFromReplacedDirectory)',
-  }),
+  {
+    ...one('a replaced directory counts until it has stopped', `${raft}/step.ts`, {
+      'if (isFromReplacedDirectory(state, message))': 'if (!isFromReplacedDirectory)',
+    }),
+    scenario: 'directory-old-disk-under-leader.txt',
+  },
   {
     ...one('a lagging peer stops the new directory', directory, {
       'if (record.commitIndex <= ownIndex) return;':
