@@ -3,9 +3,10 @@ import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { NodeProcess } from '../support/processes/mokv-process.ts';
+import { NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
+  joinerFlags,
   rolesOf,
   untilReady,
   untilVoters,
@@ -64,6 +65,23 @@ describe('a member whose data directory was replaced', () => {
     await rejoining.end('SIGTERM');
     await rejoining.start();
     expect(await directoryId()).toBe(thirdId);
+  });
+
+  it('is not displaced by an empty node with its name while there is no quorum', async () => {
+    const [n1, n2, n3] = nodes as [NodeProcess, NodeProcess, NodeProcess];
+    await n1.run(['set', 'k', 'durable']);
+    for (const node of nodes) await node.end('SIGKILL');
+    const flags = [...joinerFlags(home, 'n3', [n2]), '--data-dir', join(home, 'empty')];
+    const empty = await NodeProcess.create(home, flags);
+    nodes.push(empty);
+    n2.spawn();
+    const exit = once(empty.spawn(), 'close');
+    await empty.logged('joined the gossip pool');
+    n3.spawn();
+    expect(await exit).toEqual([78, null]);
+    expect(empty.log).toContain(`n3 is already running at its registered address ${n3.endpoint}`);
+    await untilReady([n2, n3]);
+    expect(await n3.run(['get', 'k'])).toMatchObject({ stdout: 'durable' });
   });
 
   it('stays a non-voter if it restarts empty with non-voter set', async () => {

@@ -73,6 +73,16 @@ it('falls back from a removed node that is still running', async () => {
   expect(await mokv('get k')).toMatchObject(found);
 });
 
+it('reports the error of a member that is up but has no quorum', async () => {
+  await mokv('get k');
+  first.stop();
+  context.server(2).stop();
+  const message = 'n2 has no leader and cannot authenticate cluster users';
+  const metadata = { reason: 'behind' };
+  context.server(1).fate = () => new MokvError('UNAVAILABLE', message, { metadata });
+  expect((await mokv('get k --timeout 3s')).stderr).toContain(message);
+});
+
 it('falls back from an endpoint that now belongs to another cluster', async () => {
   await mokv('get k');
   await reuseAddress(first);

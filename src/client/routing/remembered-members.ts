@@ -8,6 +8,7 @@ import type { Connection } from '../connection/connection.ts';
 import { ConnectionPool } from '../connection/connection-pool.ts';
 import type { TlsSecurity } from '../connection/credentials.ts';
 import { type Members, readMembers, writeMembers } from '../contexts/members-file.ts';
+import { toCallError, toReadError } from './call-errors.ts';
 import { type ServerTable, toListedServers } from './server-table.ts';
 
 const limits = {
@@ -90,10 +91,25 @@ export class RememberedMembers {
   async #query(pool: ConnectionPool, address: string, { cluster }: Members): Promise<void> {
     const call = queryLimits();
     const connection = await pool.open(parseEndpoint(address), call);
-    const response = await connection.unary(kvService.getServers, {}, call);
-    if (this.#isFinished || response.clusterId !== cluster) return;
+    const response = await connection
+      .unary(kvService.getServers, {}, call)
+      .catch((error: unknown) => {
+        // Without a quorum, a member cannot authenticate the user. Calls should wait for it and report its error.
+        if (toCallError(error, toReadError).metadata.reason !== 'behind') throw error;
+      });
+    if (this.#isFinished || (response && response.clusterId !== cluster)) return;
     this.#pin.id ??= cluster;
     if (this.#pin.id !== cluster) return;
+    if (response === undefined) {
+      this.#table.list(
+        [...this.#table.addresses, address].map((one) => ({
+          id: undefined,
+          address: one,
+          isLeader: false,
+        })),
+      );
+      return;
+    }
     this.#table.list(toListedServers(response));
     this.#table.markReachable(address);
     // With a leader, this cluster is alive, so the client must not follow a restored copy at a configured endpoint.

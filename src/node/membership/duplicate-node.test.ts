@@ -48,10 +48,35 @@ describe('a node registered at a different address', () => {
     expect({ asked, failures }).toEqual({ asked: [], failures: [] });
   });
 
-  async function watch(holder: AddressOwner, forMs = 600, isDisplaced = true): Promise<void> {
+  it('stops without a leader if it is empty and a member says where its name is running', async () => {
+    await watch('other', 600, false, 'old:8400');
+    expect(failures[0]?.message).toBe(
+      'n3 is already running at its registered address old:8400; the node at new:8400 started empty under the same name',
+    );
+  });
+
+  it.each([
+    ['old:8400', 5],
+    ['new:8400', 0],
+    [undefined, 0],
+  ])('keeps waiting if it is empty and nothing runs at %s', async (recorded, probes) => {
+    await watch('nobody', 2200, false, recorded);
+    expect([asked.length, told, failures]).toEqual([probes, [], []]);
+  });
+
+  async function watch(
+    holder: AddressOwner,
+    forMs = 600,
+    isDisplaced = true,
+    recordedAddress?: string,
+  ): Promise<void> {
     const status = (): RaftStatus => {
       const isStill = isDisplaced && !told.includes('old:8400 itself');
-      return { addressToProbe: isStill ? 'old:8400' : undefined } as unknown as RaftStatus;
+      const empty = { isBlank: !isDisplaced, term: 0, configuration: { servers: [] } };
+      return {
+        ...empty,
+        addressToProbe: isStill ? 'old:8400' : undefined,
+      } as unknown as RaftStatus;
     };
     end = watchForDuplicate({
       id: 'n3',
@@ -61,7 +86,9 @@ describe('a node registered at a different address', () => {
         status,
         addressProbed: (address, found) => found !== 'pending' && told.push(`${address} ${found}`),
       },
+      members: () => [{ name: 'n1', status: 'alive', tags: new Map([['cluster', 'c']]) } as never],
       transport: {
+        probe: async () => ({ recordedAddress }) as never,
         ownerOf: async (address) => {
           asked.push(address);
           return holder;

@@ -302,7 +302,7 @@ export class MembershipReconciler {
    * others.
    */
   async #runStep(step: Step, members: readonly Member[]): Promise<void> {
-    const { log, membership, pendingVoters, audit } = this.#options;
+    const { log, membership, pendingVoters, raft, audit } = this.#options;
     if (step.type === 'move') return this.#move(step);
     const proved = step.type === 'remove' ? undefined : await membership.verify(step);
     await this.#enqueue(async () => {
@@ -315,6 +315,8 @@ export class MembershipReconciler {
       const token = member && joinTokenOf(member);
       if (token !== undefined) this.#setTags([...this.#joined, token]);
       log.info({ member: step.id, step: step.type }, 'membership follows gossip');
+      // A recorded data directory is audited when Raft replaces it (start/identity-handlers.ts).
+      if (step.type === 'readd' && serverOf(raft().configuration, step.id)?.directoryId) return;
       audit.recordNodeAction(auditMethods[step.type], { member: step.id, reason: 'gossip' });
     });
   }

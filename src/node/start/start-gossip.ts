@@ -98,8 +98,9 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     ended: () => undefined,
   });
   if (config.leaveOnTerminate) shutdown.add(() => gossip.leave());
-  shutdown.add(watchForDuplicate({ ...parts, id, address: rpcAddress }));
-  shutdown.add(startBootstrap({ ...parts, members: () => pool.members() }));
+  const members = () => pool.members();
+  shutdown.add(watchForDuplicate({ ...parts, id, address: rpcAddress, members }));
+  shutdown.add(startBootstrap({ ...parts, members }));
   pod = await startPod(shutdown, pool, parts);
   return pod;
 }
@@ -172,7 +173,7 @@ function stopOnNameConflict(
   if (event.type !== 'nameLost') return;
   onFailure(
     new MokvError('CONFIG', `another node in the gossip pool is named ${id}`, {
-      hint: 'stop the duplicate; each node needs its own --node-name and --data-dir',
+      hint: "'mokv gossip members' shows its address; if it has replaced this node, keep this one stopped, and otherwise stop the duplicate: each node needs its own --node-name and --data-dir",
     }),
   );
 }

@@ -32,6 +32,8 @@ export interface ProbedPeer {
   readonly clusterVersion: number;
   /** The ID of the server's data directory, unless the directory is empty or its version has no IDs. */
   readonly directoryId?: string | undefined;
+  /** This node's address according to the server, if it has recorded a data directory under this node's name. */
+  readonly recordedAddress?: string | undefined;
   /** The server's gossip host:port, if its version reports one. */
   readonly gossipAddress?: string | undefined;
 }
@@ -64,7 +66,14 @@ export async function probePeer(
     const { clusterId, clusterVersion = clusterVersions.first } = response;
     const gossipAddress = response.type === 'preVoteResponse' ? response.gossipAddress : undefined;
     const directoryId = response.isBlank ? undefined : response.directoryId;
-    return { speaksMokv, clusterId, clusterVersion, gossipAddress, directoryId };
+    return {
+      speaksMokv,
+      clusterId,
+      clusterVersion,
+      gossipAddress,
+      directoryId,
+      recordedAddress: response.toDirectory?.address,
+    };
   } finally {
     socket.destroy();
   }
