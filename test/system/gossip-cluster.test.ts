@@ -85,18 +85,19 @@ describe('three nodes that find each other by gossip', () => {
     const before = await leaderView();
     const changed = untilOneMore(nodes[0], 'n3', 'gossip member changed');
     await nodes[2].start();
-    const after = await until('n3 to be demoted and promoted', async () => {
-      const view = await leaderView();
-      return view.log.includes('"step":"readd"') ? view : undefined;
+    await until('n3 to be demoted, recorded and promoted', async () => {
+      const { configuration } = await leaderView();
+      return configuration >= before.configuration + 3 || undefined;
     });
-    expect(after.configuration).toBeGreaterThanOrEqual(before.configuration + 2);
     await untilVoters(nodes[0], three);
     await untilReady(nodes);
     await changed(); // n3 withdraws its join request
     expect(await nodes[2].run(['get', 'k', '--consistency', 'stale'])).toMatchObject({
       stdout: 'v',
     });
-    expect((await leaderView()).configuration).toBe(after.configuration);
+    expect((await leaderView()).log).toContain(
+      '"member":"n3","msg":"a member has a new data directory"',
+    );
   });
 
   it('recover the first node when it restarts immediately with an empty disk and no seeds', async () => {
