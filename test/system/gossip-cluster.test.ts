@@ -134,8 +134,10 @@ describe('three nodes that find each other by gossip', () => {
     const child = second.spawn();
     await until('the second n3 to end', () => child.exitCode ?? undefined);
     expect(child.exitCode).toBe(78);
-    await second.logged('another node in the gossip pool is named n3');
-    expect(nodes[2].log).not.toContain('another node in the gossip pool is named n3');
+    // The probe of the registered address usually finishes before the gossip pool's vote.
+    const duplicate = /n3 is already running at its|another node in the gossip pool is named n3/;
+    await second.logged(duplicate);
+    expect(nodes[2].log).not.toMatch(duplicate);
     await healthy();
     expect((await nodes[0].run(['servers'])).stdout).toContain(nodes[2].endpoint);
   });
