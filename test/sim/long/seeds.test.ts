@@ -23,9 +23,10 @@ const expectedMarks: MarkName[] = [
 
 describe('the simulator', () => {
   it('finds no violations in additional seeds and reaches rare events', async () => {
-    // Seed 39 covers the rare case of a watch that survives a snapshot install.
+    // Seed 22 covers a replaced disk that returns, and seed 39 a watch that survives a snapshot install.
     const { problems, seedsWithoutWrites, marks } = await runInSubprocess([
       ...seedsFrom(6, 16),
+      22,
       39,
     ]);
     expect(problems).toEqual([]);
