@@ -308,6 +308,7 @@ export class MembershipReconciler {
     await this.#enqueue(async () => {
       const isInvited = step.type === 'add' && (await pendingVoters.read()).includes(step.id);
       if (!this.#isStillDue(step)) return;
+      const wasRecorded = serverOf(raft().configuration, step.id)?.directoryId !== undefined;
       if (step.type === 'remove') await membership.remove(step.id);
       else if (proved !== undefined) await this.#add(proved, step, isInvited);
       this.#emptySince.delete(step.id);
@@ -316,7 +317,7 @@ export class MembershipReconciler {
       if (token !== undefined) this.#setTags([...this.#joined, token]);
       log.info({ member: step.id, step: step.type }, 'membership follows gossip');
       // A recorded data directory is audited when Raft replaces it (start/identity-handlers.ts).
-      if (step.type === 'readd' && serverOf(raft().configuration, step.id)?.directoryId) return;
+      if (step.type === 'readd' && wasRecorded) return;
       audit.recordNodeAction(auditMethods[step.type], { member: step.id, reason: 'gossip' });
     });
   }

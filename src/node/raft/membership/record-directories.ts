@@ -25,7 +25,8 @@ export function recordDirectories(state: RaftState, leadership: Leadership): voi
     if (next === undefined) continue;
     const changed = servers.map((one) => (one === server ? next : one));
     appendConfiguration(state, leadership, { servers: changed });
-    if (server.directoryId !== undefined && next.directoryId !== server.directoryId)
+    const hadDirectory = server.directoryId !== undefined || server.isReturning;
+    if (hadDirectory && next.directoryId !== server.directoryId)
       state.outbox.report({ type: 'peerReplaced', peer: server.id });
     return;
   }
