@@ -92,9 +92,11 @@ describe('three nodes that find each other by gossip', () => {
     await untilVoters(nodes[0], three);
     await untilReady(nodes);
     await changed(); // n3 withdraws its join request
+    const after = await leaderView();
     expect(await nodes[2].run(['get', 'k', '--consistency', 'stale'])).toMatchObject({
       stdout: 'v',
     });
+    expect((await leaderView()).configuration).toBe(after.configuration);
     expect((await leaderView()).log).toContain(
       '"member":"n3","msg":"a member has a new data directory"',
     );
