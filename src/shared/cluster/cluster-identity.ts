@@ -30,6 +30,8 @@ export interface ClusterIdentity {
  *     an unused request ID is applied regardless of its sequence number.
  * 12  Adds revoked certificates, invitations and the rest of the trust state (kv/trust.ts).
  * 13  The configuration records each member's data directory (raft/membership/directory.ts).
+ * 14  The trust state holds a managed cluster's policy and gossip key fingerprints, canceled CA rotations, and whether
+ *     the cluster makes backups.
  */
 export const clusterVersions = {
   first: 1,
@@ -45,7 +47,8 @@ export const clusterVersions = {
   exactWrites: 11,
   trust: 12,
   directories: 13,
-  current: 13,
+  sharedState: 14,
+  current: 14,
 } as const;
 
 /** Stands in for the ID in `set-aside`, for data or certificates that have no cluster ID. */
