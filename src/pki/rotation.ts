@@ -1,6 +1,6 @@
-import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { MokvError } from '../shared/errors.ts';
+import { listTemporaryFiles } from '../shared/files/replace-files.ts';
 import { type CertificateWithKey, createAuthority } from './authority.ts';
 import {
   authorityPaths,
@@ -151,10 +151,8 @@ async function copyKey(from: string, path: string): Promise<void> {
 async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   // A crash while ca-key.pem was being written leaves a copy in a temporary file.
-  const copies = (await readdir(directory)).filter((name) =>
-    /^\.ca-key\.pem\.\w+\.tmp$/.test(name),
-  );
-  for (const name of copies) await rm(join(directory, name), { force: true });
+  for (const path of await listTemporaryFiles(authorityPaths(directory).key))
+    await rm(path, { force: true });
   for (const path of [old.key, next.key, next.certificate, old.certificate])
     await rm(path, { force: true });
   await rm(rotationDirectory(directory), { recursive: true, force: true });

@@ -125,6 +125,7 @@ export function toManagedConfig(
     exclusion: tlsFileKeys.find((key) => explicit.has(key)),
     isAlone: config.startJoinAddresses.length === 0 && config.founders.length === 0,
     settings: settingsToRemember(checked, directory),
+    storedSettings: layer.file?.settings ?? {},
     hosts: [...ownHosts(config, hostname), ...tlsHosts],
   };
 }

@@ -1,10 +1,18 @@
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { writeNewFile } from '../../pki/private-file.ts';
+import { type NewFile, replaceIfUnchanged, writeNewFile } from '../../pki/private-file.ts';
 import { managedFileName } from '../../shared/cluster/names.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { type ConfigEntry, type RawValue, readConfigFile } from './config-file.ts';
 import type { ConfigKeyName } from './config-keys.ts';
+
+const limits = {
+  attemptsMax: 20,
+  /** Maximum random delay before the first retry. It grows, so that writers with a slow disk stop canceling each other. */
+  retryMs: 20,
+} as const;
 
 /** Setting values as written in a config file. Relative paths resolve against cert-dir. */
 export type RememberedSettings = Readonly<Partial<Record<ConfigKeyName, RawValue>>>;
@@ -88,8 +96,57 @@ export function toManagedFile(entries: readonly ConfigEntry[]): ManagedFile {
   };
 }
 
-/** Replaces the file atomically. Settings are private, because backup-command may contain a secret. */
+/** Replaces the file atomically, whatever it contains. */
 export function writeManagedFile(certDir: string, file: ManagedFile): Promise<void> {
+  return writeNewFile(toNewFile(certDir, file));
+}
+
+/**
+ * Replaces the file with the result of `change`, unless that is undefined or the same. The node and `mokv init` may both
+ * be writing, so `change` runs again if the file has changed in the meantime.
+ */
+export async function changeManagedFile(
+  certDir: string,
+  change: (
+    file: ManagedFile | undefined,
+  ) => Promise<ManagedFile | undefined> | ManagedFile | undefined,
+): Promise<void> {
+  for (let attempt = 1; attempt <= limits.attemptsMax; attempt++) {
+    const file = await readManagedFile(certDir);
+    const next = await change(file);
+    if (next === undefined || isDeepStrictEqual(file, next)) return;
+    const isUnchanged = async () => isDeepStrictEqual(file, await readManagedFile(certDir));
+    if (await replaceIfUnchanged(toNewFile(certDir, next), isUnchanged)) return;
+    await delay(Math.random() * limits.retryMs * attempt);
+  }
+  throw new MokvError('CONFIG', `another process keeps changing ${managedFileIn(certDir)}`);
+}
+
+/** Changes some fields. Writes nothing if they already have these values, or if the file has been deleted. */
+export function updateManagedFile(
+  certDir: string,
+  change: (file: ManagedFile) => Partial<ManagedFile>,
+): Promise<void> {
+  return changeManagedFile(certDir, (file) => file && { ...file, ...change(file) });
+}
+
+/** A three-way merge: applies the changes from `base` to `wanted`, except to fields that `current` has changed too. */
+export function applyChanges<Fields extends object>(
+  base: Fields,
+  wanted: Fields,
+  current: Fields,
+): Fields {
+  const merged = { ...current };
+  for (const key in { ...base, ...wanted }) {
+    if (!isDeepStrictEqual(base[key], current[key])) continue;
+    if (key in wanted) merged[key] = wanted[key];
+    else delete merged[key];
+  }
+  return merged;
+}
+
+/** Settings are private, because backup-command may contain a secret. */
+function toNewFile(certDir: string, file: ManagedFile): NewFile {
   const state: Record<StateKey, RawValue | undefined> = {
     members: file.members,
     invitation: file.invitation,
@@ -103,24 +160,12 @@ export function writeManagedFile(certDir: string, file: ManagedFile): Promise<vo
     ...Object.entries(file.settings),
     ...Object.entries(state).filter(([, value]) => value?.length),
   ].map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`);
-  const text = header + lines.join('');
-  return writeNewFile({
+  return {
     path: managedFileIn(certDir),
-    text,
+    text: header + lines.join(''),
     access: isRemembering(file) ? 'private' : 'public',
     ifPresent: 'replace',
-  });
-}
-
-/** Changes some fields. Writes nothing if they already have these values, or if the file has been deleted. */
-export async function updateManagedFile(
-  certDir: string,
-  change: (file: ManagedFile) => Partial<ManagedFile>,
-): Promise<void> {
-  const file = await readManagedFile(certDir);
-  if (file === undefined) return;
-  const next = { ...file, ...change(file) };
-  if (!isDeepStrictEqual(file, next)) await writeManagedFile(certDir, next);
+  };
 }
 
 /** An unusable cert-dir counts as unmanaged here. The startup checks report it if the node needs it. */

@@ -48,6 +48,8 @@ export interface ManagedConfig {
   readonly isAlone: boolean;
   /** The settings of this start that belong in managed.yaml. */
   readonly settings: RememberedSettings;
+  /** The settings in managed.yaml at startup. */
+  readonly storedSettings: RememberedSettings;
   /** The other members' gossip addresses, as remembered at startup. */
   readonly members: readonly HostPort[];
   /** Names and addresses for the server certificate, except remembered tls-hosts, which can change at run time. */

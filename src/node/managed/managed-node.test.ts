@@ -1,13 +1,14 @@
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { managedHomeForEachTest } from '../../../test/support/managed-home.ts';
-import { readManagedFile } from '../config/managed-file.ts';
+import { readManagedFile, updateManagedFile } from '../config/managed-file.ts';
+import { initNode } from '../start/init-node.ts';
 import { ManagedNode } from './managed-node.ts';
 
 const home = managedHomeForEachTest();
 const stored = () => readManagedFile(home.path(''));
 
-async function run(flags = {}) {
+async function run(flags = {}, whileStarting?: () => Promise<unknown>) {
   await home.start(flags);
   const raised = new Set<string>();
   const facts = { members: [] as string[], isComplete: true, hasCluster: true };
@@ -17,6 +18,7 @@ async function run(flags = {}) {
     alarms: { raise: ({ kind }) => raised.add(kind), clear: (kind) => raised.delete(kind) },
     certificates: undefined,
   });
+  await whileStarting?.();
   node.follow(() => facts);
   await node.check();
   return { node, facts, raised };
@@ -48,6 +50,50 @@ it('adds its own flags when mokv init converts it while it runs', async () => {
     settings: { 'rpc-port': '9400', 'metrics-port': '0', 'data-dir': home.path('../mine') },
     mayBootstrap: false,
   });
+});
+
+it('keeps what mokv init changed while the node was starting', async () => {
+  await home.init({ 'rpc-port': '9400' });
+  await run({ 'metrics-port': '1400' }, () => home.init({ 'rpc-port': '9500' }));
+  expect((await stored())?.settings).toMatchObject({ 'rpc-port': '9500', 'metrics-port': '1400' });
+});
+
+it('keeps what the node changed while mokv init was running', async () => {
+  await home.init({ 'rpc-port': '9400' });
+  const loaded = await home.load({ 'metrics-port': '0' });
+  const { node, facts } = await run({ 'rpc-port': '9500' });
+  facts.members = ['127.0.0.2:1'];
+  await node.check();
+  await initNode(loaded, home.log);
+  expect(await stored()).toMatchObject({
+    settings: { 'rpc-port': '9500', 'metrics-port': '0' },
+    members: facts.members,
+  });
+});
+
+it('loses no update of concurrent writers, and removes what a crashed writer left', async () => {
+  await home.init();
+  await writeFile(home.path('.managed.yaml.0123.tmp'), '');
+  const added = Array.from({ length: 8 }, (_, index) => `127.0.0.2:${index + 1}`);
+  await Promise.all(
+    added.map((one) =>
+      updateManagedFile(home.path(''), ({ members }) => ({ members: [...members, one] })),
+    ),
+  );
+  expect((await stored())?.members.toSorted()).toEqual(added);
+  expect(Object.keys(await home.files()).filter((name) => name.endsWith('.tmp'))).toEqual([]);
+});
+
+it('records a name before it is in the certificate, so that a crash cannot make it permanent', async () => {
+  await home.init();
+  const { node, raised } = await run();
+  await updateManagedFile(home.path(''), ({ settings }) => ({
+    settings: { ...settings, 'tls-hosts': 'a.example' },
+  }));
+  await mkdir(home.path('server.pem.old'));
+  await node.check();
+  expect([...raised]).toEqual(['renewal-failed']);
+  expect((await stored())?.addedHosts).toContain('a.example');
 });
 
 it('forgets an address only when it knows all members', async () => {

@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import type { LoadedAuthority } from '../../pki/authority.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import {
+  changeManagedFile,
   isRemembering,
   type ManagedFile,
   managedFileIn,
   readManagedFile,
-  updateManagedFile,
 } from '../config/managed-file.ts';
 import type { ManagedConfig, NodeConfig } from '../config/node-config.ts';
 import type { Alarms } from '../observability/alarms.ts';
@@ -16,18 +16,18 @@ import { exists } from '../storage/directory.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import {
   findOtherDataDir,
-  localEndpoint,
   managesCertificates,
   renewalFailureHint,
-  trialEndpoint,
   unmanagedError,
 } from './managed-directory.ts';
+import {
+  type ManagedState,
+  type ManagedStep,
+  type Membership,
+  planManagedStep,
+  type StepInput,
+} from './managed-state.ts';
 import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
-
-const limits = {
-  /** While a member is unreachable, new addresses are added to the remembered ones. */
-  membersMax: 64,
-} as const;
 
 export interface ManagedNodeOptions {
   readonly config: NodeConfig;
@@ -37,22 +37,21 @@ export interface ManagedNodeOptions {
 }
 
 /** What the running node knows about its cluster. */
-export interface ClusterFacts extends Pick<RenewalInput, 'isRevoked' | 'advertisedHost'> {
-  /** The other members' gossip addresses. */
-  readonly members: readonly string[];
-  /** Whether `members` lists all of them at addresses that have worked, so that other addresses can be dropped. */
-  readonly isComplete: boolean;
-  readonly hasCluster: boolean;
-}
+export type ClusterFacts = Membership & Pick<RenewalInput, 'isRevoked' | 'advertisedHost'>;
 
-/** Keeps a node's certificates and managed.yaml current. On an unmanaged node, it never writes a file. */
+/** Who renews the certificates. `foreign` lists those that the operator has installed on a managed node. */
+type Renewer =
+  { readonly type: 'operator' } | { readonly type: 'node'; readonly foreign: readonly string[] };
+
+/**
+ * Keeps a node's certificates and managed.yaml current, by carrying out the steps that `planManagedStep` returns. On an
+ * unmanaged node, it never writes a certificate.
+ */
 export class ManagedNode {
   readonly #options: ManagedNodeOptions;
-  #cluster: (() => ClusterFacts) | undefined;
-  #isManaged = false;
-  #foreign: readonly string[] = [];
-  /** Whether managed.yaml held this node's settings at the last check. Undefined before the first check. */
-  #wasRemembering: boolean | undefined;
+  #readCluster: () => ClusterFacts | undefined = () => undefined;
+  #state: ManagedState = 'starting';
+  #renewer: Renewer = { type: 'operator' };
 
   constructor(options: ManagedNodeOptions) {
     this.#options = options;
@@ -60,7 +59,7 @@ export class ManagedNode {
 
   /** Can change while the node runs, for example after `mokv init`. */
   get isManaged(): boolean {
-    return this.#isManaged;
+    return this.#renewer.type === 'node';
   }
 
   /** The cert-dir. Only meaningful on a managed node. */
@@ -70,12 +69,12 @@ export class ManagedNode {
 
   /** Whether the node is responsible for the certificate with this use, such as `server` or `ca`. */
   manages(use: string): boolean {
-    return this.#isManaged && !this.#foreign.includes(use);
+    return this.#renewer.type === 'node' && !this.#renewer.foreign.includes(use);
   }
 
   /** Enables writes to managed.yaml. Call it once the node has started, so that a bad flag is never remembered. */
   follow(cluster: () => ClusterFacts): void {
-    this.#cluster = cluster;
+    this.#readCluster = cluster;
   }
 
   /** Resolves with the CA to sign with. Rejects with CONDITION_FAILED if the node is unmanaged. */
@@ -83,8 +82,10 @@ export class ManagedNode {
     const { config } = this.#options;
     const { readAuthority } = await import('../../pki/certificate-files.ts');
     const { readUserAuthority } = await import('../../pki/ca-directory.ts');
-    const authority = await this.#withFile(async ({ directory }, file) => {
-      if (!this.#isManaged) return undefined;
+    const authority = await this.#inDirectory(async (managed) => {
+      const { directory } = managed;
+      const { renew: file } = await this.#plan(managed, await readManagedFile(directory));
+      if (file === undefined) return undefined;
       // A trial CA that has issued node directories may be a production cluster's offline CA.
       if (!isRemembering(file) && (await exists(join(directory, 'nodes'))))
         throw offlineAuthorityError(config, directory);
@@ -95,13 +96,13 @@ export class ManagedNode {
   }
 
   /** Starts remembering the node's settings. */
-  async remember(): Promise<void> {
-    await this.#withFile((managed) => this.#save(managed, true));
+  remember(): Promise<void> {
+    return this.#save('remember');
   }
 
   /** Reissues the certificates that are due, and loads the TLS files. */
   async renew(): Promise<void> {
-    await this.#withFile((managed, file) => this.#reissue(managed, file));
+    await this.#inDirectory((managed) => this.#reissue(managed));
     await this.#reload();
   }
 
@@ -109,11 +110,7 @@ export class ManagedNode {
   async check(): Promise<void> {
     const { log, alarms } = this.#options;
     try {
-      const hasChanged = await this.#withFile(async (managed, file) => {
-        const isConverted = this.#wasRemembering === false && isRemembering(file);
-        return (await this.#reissue(managed, file)) || isConverted;
-      });
-      if (hasChanged) await this.#reload();
+      if (await this.#inDirectory((managed) => this.#reissue(managed))) await this.#reload();
       alarms.clear('renewal-failed');
     } catch (error) {
       alarms.raise({
@@ -123,82 +120,62 @@ export class ManagedNode {
       });
     }
     // Last, because `mokv init` takes this write to mean that the node is ready.
-    await this.#withFile((managed, file) => this.#save(managed, isRemembering(file))).catch(
-      (error: unknown) => log.warn({ reason: messageOf(error) }, 'settings not remembered'),
+    await this.#save('check').catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'settings not remembered'),
     );
   }
 
-  /** Rereads managed.yaml, and runs `work` unless the file is missing or belongs to another node. */
-  async #withFile<Result>(
-    work: (managed: ManagedConfig, file: ManagedFile) => Promise<Result>,
+  /** Runs `work` after all earlier work has finished, unless the node has no cert-dir of its own. */
+  async #inDirectory<Result>(
+    work: (managed: ManagedConfig) => Promise<Result>,
   ): Promise<Result | undefined> {
     const { managed } = this.#options.config;
-    if (managed === undefined) return undefined;
-    return withConfigurationFile(managedFileIn(managed.directory), async () => {
-      const file = await readManagedFile(managed.directory);
-      const isOwn = file !== undefined && !(await this.#isClaimedByOther(file));
-      this.#isManaged = isOwn && (await managesCertificates(managed, file));
-      if (isOwn) return work(managed, file);
-      this.#wasRemembering = false;
-      return undefined;
-    });
+    return managed && withConfigurationFile(managedFileIn(managed.directory), () => work(managed));
   }
 
-  /** Whether another node that shares cert-dir has started remembering its own settings. */
-  async #isClaimedByOther(file: ManagedFile): Promise<boolean> {
+  /** Gathers the facts for the next step, and notes who renews the certificates. */
+  async #plan(
+    managed: ManagedConfig,
+    file: ManagedFile | undefined,
+    request: StepInput['request'] = 'check',
+  ): Promise<ManagedStep> {
     const { config } = this.#options;
-    if (!isRemembering(file)) return false;
-    if (file.settings['node-name'] !== config.nodeName) return true;
-    return (
-      this.#wasRemembering === false &&
-      (await findOtherDataDir(config, this.directory, file)) !== undefined
-    );
-  }
-
-  async #save(managed: ManagedConfig, remembers: boolean): Promise<void> {
-    const { config } = this.#options;
-    if (this.#cluster === undefined) return;
-    const { members, isComplete, hasCluster } = this.#cluster();
-    const isStart = this.#wasRemembering === undefined;
-    await updateManagedFile(managed.directory, (file) => {
-      if (!remembers) return isStart && this.#isManaged ? trialEndpoint(config, managed) : {};
-      return {
-        settings: this.#mergeSettings(managed, file),
-        members: isComplete
-          ? members
-          : [...new Set([...file.members, ...members])].slice(-limits.membersMax),
-        invitedBy: hasCluster ? [] : file.invitedBy,
-        mayBootstrap: file.mayBootstrap && !hasCluster,
-        hadData: file.hadData || hasCluster,
-        endpoint: localEndpoint(config),
-      };
-    });
-    this.#wasRemembering = remembers;
-  }
-
-  /** The most recent choice wins: this start's flags, or a later `mokv init` or edit. */
-  #mergeSettings({ settings: own }: ManagedConfig, file: ManagedFile): ManagedFile['settings'] {
-    const { settings: stored } = file;
-    if (this.#wasRemembering === undefined || !isRemembering(file)) return { ...stored, ...own };
-    if (this.#wasRemembering) return stored;
-    // `mokv init` has converted the running node without knowing its flags.
-    const { 'data-dir': _guessed, ...chosen } = stored;
-    return { ...own, ...chosen };
-  }
-
-  /** Resolves with whether any certificate was issued. */
-  async #reissue(managed: ManagedConfig, file: ManagedFile): Promise<boolean> {
-    if (!this.#isManaged) return false;
-    const { config, log } = this.#options;
-    const input = {
-      ...this.#cluster?.(),
-      nodeName: config.nodeName,
-      managed,
-      file: isRemembering(file) ? { ...file, settings: this.#mergeSettings(managed, file) } : file,
-      now: new Date(),
+    const directory = file && {
+      file,
+      managesCertificates: await managesCertificates(managed, file),
+      hasOtherData: (await findOtherDataDir(config, managed.directory, file)) !== undefined,
     };
+    const cluster = this.#readCluster();
+    const step = planManagedStep(this.#state, { config, managed, directory, cluster, request });
+    if (step.renew === undefined) this.#renewer = { type: 'operator' };
+    else if (!this.isManaged) this.#renewer = { type: 'node', foreign: [] };
+    return step;
+  }
+
+  async #save(request: StepInput['request']): Promise<void> {
+    await this.#inDirectory(async (managed) => {
+      let next = this.#state;
+      await changeManagedFile(managed.directory, async (file) => {
+        const { state, write } = await this.#plan(managed, file, request);
+        next = state;
+        return write;
+      });
+      this.#state = next;
+    });
+  }
+
+  /** Resolves with whether the TLS files must be loaded again. */
+  async #reissue(managed: ManagedConfig): Promise<boolean> {
+    const { config, log } = this.#options;
+    const { renew: file, reload = false } = await this.#plan(
+      managed,
+      await readManagedFile(managed.directory),
+    );
+    if (file === undefined) return reload;
+    const { nodeName } = config;
+    const input = { ...this.#readCluster(), nodeName, managed, file, now: new Date() };
     const { due, foreign } = await planRenewal(input);
-    for (const base of foreign.filter((one) => !this.#foreign.includes(one))) {
+    for (const base of foreign.filter((one) => this.manages(one))) {
       const hint =
         'it is from another CA or for another name; renew it yourself, or delete it to have it reissued';
       log.warn(
@@ -206,9 +183,9 @@ export class ManagedNode {
         'certificate is not renewed automatically',
       );
     }
-    this.#foreign = foreign;
+    this.#renewer = { type: 'node', foreign };
     await reissue(due, input, log);
-    return due.length > 0;
+    return reload || due.length > 0;
   }
 
   async #reload(): Promise<void> {

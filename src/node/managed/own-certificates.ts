@@ -111,10 +111,15 @@ export async function reissue(
       profile: builtInProfiles[identity.type],
       now,
     });
+    const record = async (hosts: readonly string[]) => {
+      if (base === 'server' && isRemembering(input.file))
+        await updateManagedFile(directory, () => ({ addedHosts: [...new Set(hosts)] }));
+    };
+    // Record the names first. After a crash, an unrecorded name would count as the operator's, and stay for good.
+    await record([...(input.file.addedHosts ?? []), ...addedHosts]);
     await writeCertificateAndKey({ directory, base }, issued, 'replace');
     log.info({ file: join(directory, `${base}.pem`), reason }, 'certificate issued');
-    if (base === 'server' && isRemembering(input.file))
-      await updateManagedFile(directory, () => ({ addedHosts }));
+    await record(addedHosts);
   }
 }
 

@@ -4,10 +4,10 @@ import { makePrivateDirectory } from '../../pki/private-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import {
+  changeManagedFile,
   isRemembering,
   type ManagedFile,
   readManagedFile,
-  writeManagedFile,
 } from '../config/managed-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -64,7 +64,7 @@ export async function markNewAuthority({
   if (file === undefined) {
     if (hasCertificates || hasAny('ca-key')) return;
     await makePrivateDirectory(directory);
-    return writeManagedFile(directory, { settings: {}, members: [] });
+    return changeManagedFile(directory, (found) => found ?? { settings: {}, members: [] });
   }
   // An interrupted first start may have left a key without its certificate. Renewal repairs the other pairs.
   const base = hasCertificates ? 'nobody-client' : 'ca';

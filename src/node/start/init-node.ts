@@ -4,16 +4,18 @@ import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
 import { readChain } from '../../pki/inspect-certificate.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
-import { tlsFileKeys } from '../config/config-keys.ts';
+import { configKeyNames, tlsFileKeys } from '../config/config-keys.ts';
 import { describeSource } from '../config/config-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { isClustered } from '../config/managed-config.ts';
 import {
+  applyChanges,
+  changeManagedFile,
   isRemembering,
   type ManagedFile,
   managedFileIn,
   readManagedFile,
-  writeManagedFile,
+  updateManagedFile,
 } from '../config/managed-file.ts';
 import type { ManagedConfig } from '../config/node-config.ts';
 import { localEndpoint } from '../managed/managed-directory.ts';
@@ -47,21 +49,16 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
   else if (isFirstNode) await prepareStart(prepared, log);
   else throw missingAuthorityError(directory);
   const hasData = (await readDataOwner(config.dataDir)) !== undefined;
-  const seeds = loaded.sources['start-join-addrs'].type === 'file' ? [] : config.startJoinAddresses;
-  const file: ManagedFile = {
-    ...before,
-    settings: { ...before?.settings, ...managed.settings },
-    members: [...new Set([...managed.members, ...seeds].map(formatHostPort))],
-    mayBootstrap: isFirstNode && !hasData,
-    // A running node keeps its address until it restarts.
-    endpoint: (hasData && before?.endpoint) || localEndpoint(config),
-  };
-  await writeManagedFile(
-    directory,
-    hasNewAuthority ? { ...file, addedHosts: wantedHosts({ managed, file }) } : file,
-  );
+  const facts = { isFirstNode, hasNewAuthority, hasData };
+  let replaced = before;
+  let file = planFile(loaded, managed, before, facts);
+  await changeManagedFile(directory, (current) => {
+    replaced = current;
+    file = planFile(loaded, managed, current, facts);
+    return file;
+  });
   await prepareStart(prepared, log).catch(async (error: unknown) => {
-    await (before ? writeManagedFile(directory, before) : rm(managedFileIn(directory)));
+    await undo(directory, file, replaced);
     throw error;
   });
   return {
@@ -70,6 +67,48 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
     hasData,
     file,
   };
+}
+
+/** Applies the command's settings to the current file, which a running node may have changed since it was loaded. */
+function planFile(
+  { config, sources }: LoadedConfig,
+  managed: ManagedConfig,
+  current: ManagedFile | undefined,
+  {
+    isFirstNode,
+    hasNewAuthority,
+    hasData,
+  }: Record<'isFirstNode' | 'hasNewAuthority' | 'hasData', boolean>,
+): ManagedFile {
+  const chosen = configKeyNames.filter((key) => {
+    const source = sources[key];
+    const isRemembered = source.type === 'file' && source.path === managedFileIn(managed.directory);
+    return key in managed.settings && source.type !== 'default' && !isRemembered;
+  });
+  const seeds = sources['start-join-addrs'].type === 'file' ? [] : config.startJoinAddresses;
+  const file: ManagedFile = {
+    ...current,
+    settings: {
+      ...managed.settings,
+      ...current?.settings,
+      ...Object.fromEntries(chosen.map((key) => [key, managed.settings[key]])),
+    },
+    members: [...new Set([...(current?.members ?? []), ...seeds.map(formatHostPort)])],
+    mayBootstrap: isFirstNode && !hasData,
+    // A running node keeps its address until it restarts.
+    endpoint: (hasData && current?.endpoint) || localEndpoint(config),
+  };
+  return hasNewAuthority ? { ...file, addedHosts: wantedHosts({ managed, file }) } : file;
+}
+
+/** Takes back a failed command's changes. A node's own changes stay, unless it made them because it was converted. */
+function undo(directory: string, written: ManagedFile, before: ManagedFile | undefined) {
+  if (before === undefined) return rm(managedFileIn(directory));
+  if (!isRemembering(before)) return updateManagedFile(directory, () => before);
+  return updateManagedFile(directory, (current) => ({
+    ...applyChanges(written, before, current),
+    settings: applyChanges(written.settings, before.settings, current.settings),
+  }));
 }
 
 /** Returns the name that an existing node was started with, according to its data or its peer certificate. */

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, link, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, link, open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errnoCodeOf, rethrowFileError, toFileError } from './file-error.ts';
 
@@ -60,6 +60,14 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
 function temporaryPath({ path, suffix }: Replacement): string {
   if (suffix !== undefined) return `${path}${suffix}`;
   return join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}.tmp`);
+}
+
+/** Lists the randomly named temporary files for `path`, of writes that are in progress or have crashed. */
+export async function listTemporaryFiles(path: string): Promise<string[]> {
+  const prefix = `.${basename(path)}.`;
+  return (await readdir(dirname(path)))
+    .filter((name) => name.startsWith(prefix) && /^\w+\.tmp$/.test(name.slice(prefix.length)))
+    .map((name) => join(dirname(path), name));
 }
 
 async function write(temporary: string, file: Replacement): Promise<void> {
