@@ -1,4 +1,6 @@
+import type { X509Certificate } from 'node:crypto';
 import { rm } from 'node:fs/promises';
+import { authorityId } from '../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../shared/errors.ts';
 import { listTemporaryFiles } from '../shared/files/replace-files.ts';
 import { type CertificateWithKey, createAuthority } from './authority.ts';
@@ -26,10 +28,21 @@ import { findCandidates, renewCertificates } from './renewal.ts';
 
 const limits = { crlValidityMs: 365 * 86_400_000 } as const;
 
-export function createNextAuthority(now: Date): Promise<CertificateWithKey> {
-  // Include the date to distinguish the old and new CAs in messages.
-  const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
+/** The name includes the date, to tell the CAs apart in messages, and the ID of the CA that this one replaces. */
+export function createNextAuthority(
+  oldFingerprint: string,
+  now: Date,
+): Promise<CertificateWithKey> {
+  const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}${successorSuffix(oldFingerprint)}`;
   return createAuthority({ ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] }, now);
+}
+
+function successorSuffix(oldFingerprint: string): string {
+  return ` after ${authorityId(oldFingerprint)}`;
+}
+
+function replaces(next: X509Certificate, old: X509Certificate): boolean {
+  return next.subject.endsWith(successorSuffix(old.fingerprint256));
 }
 
 /**
@@ -37,11 +50,26 @@ export function createNextAuthority(now: Date): Promise<CertificateWithKey> {
  * other steps, resolves with the files it wrote.
  */
 export async function trustNewAuthority(directory: string, now: Date): Promise<string[]> {
-  const rotation =
-    (await readRotation(directory)) ??
-    (await beginRotation(directory, await createNextAuthority(now)));
-  const others = await trustedCasExcept(rotation.new, directory);
-  return publishAuthorities(directory, [...others, rotation.new]);
+  const rotation = await readRotation(directory);
+  if (rotation !== undefined) return trustAuthority(directory, rotation.new);
+  const { old } = await readCurrentAuthority(directory);
+  const pair = await createNextAuthority(old.fingerprint256, now);
+  return trustAuthority(directory, (await beginRotation(directory, pair)).new);
+}
+
+export async function trustAuthority(directory: string, next: X509Certificate): Promise<string[]> {
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  return publishAuthorities(directory, [
+    ...trusted.filter((one) => !isSameAuthority(one, next)),
+    next,
+  ]);
+}
+
+async function readCurrentAuthority(directory: string) {
+  const { certificate, key } = authorityPaths(directory);
+  const trusted = await readCertificates(certificate);
+  const signer = await findCertificateForKey(trusted, key);
+  return { old: signer ?? trusted[0], hasKey: signer !== undefined };
 }
 
 /** Saves the current and the new CA in the rotation directory. */
@@ -49,10 +77,7 @@ export async function beginRotation(
   directory: string,
   pair: CertificateWithKey,
 ): Promise<Rotation> {
-  const { certificate, key } = authorityPaths(directory);
-  const trusted = await readCertificates(certificate);
-  const signer = await findCertificateForKey(trusted, key);
-  const old = signer ?? trusted[0];
+  const { old, hasKey } = await readCurrentAuthority(directory);
   await removeRotation(directory);
   await makePrivateDirectory(rotationDirectory(directory));
   const kept = rotationPaths(directory, 'old');
@@ -62,7 +87,7 @@ export async function beginRotation(
     access: 'public',
     ifPresent: 'refuse',
   });
-  if (signer !== undefined) await copyKey(key, kept.key);
+  if (hasKey) await copyKey(authorityPaths(directory).key, kept.key);
   const place = { directory: rotationDirectory(directory), base: 'new' };
   await writeCertificateAndKey(place, pair, 'refuse');
   const [next] = await readCertificates(rotationPaths(directory, 'new').certificate);
@@ -97,40 +122,58 @@ export async function rejectOldCertificates(
   });
 }
 
-/** CA rotation step 3: removes the old CA from every `ca.pem` and `crl.pem`, and deletes its key. */
-export async function dropOldAuthority(
+interface AuthorityChoice {
+  readonly dropped: X509Certificate;
+  /** The CA that signs from now on. */
+  readonly kept: X509Certificate;
+}
+
+/** Finishes a rotation (step 3) or cancels it, by removing one of its CAs and deleting that CA's key. */
+export async function endRotation(
   directory: string,
-  { old }: Pick<Rotation, 'old'>,
+  choice: AuthorityChoice,
   now: Date,
 ): Promise<string[]> {
+  const made = await distrustAuthority(directory, choice, now);
+  await removeRotation(directory);
+  return made;
+}
+
+/**
+ * Removes a CA from every `ca.pem` and `crl.pem`. Also removes the other CA of an earlier rotation to or from it, which
+ * a `ca.pem` still contains if it was restored from a copy made during that rotation.
+ */
+export async function distrustAuthority(
+  directory: string,
+  { dropped, kept }: AuthorityChoice,
+  now: Date,
+): Promise<string[]> {
+  const isDropped = (one: X509Certificate): boolean =>
+    !isSameAuthority(one, kept) &&
+    (isSameAuthority(one, dropped) || replaces(one, dropped) || replaces(dropped, one));
   const made: string[] = [];
   const lists = await readCrls(directory);
-  if (lists.length > 0) {
+  if (lists.some((list) => isDropped(list.authority))) {
     const authority = await readAuthority(directory);
     const dates = { thisUpdate: now, nextUpdate: new Date(now.getTime() + limits.crlValidityMs) };
     const signed = signNextCrl({ authority, serials: [] }, lists, dates);
-    const kept = lists.filter((list) =>
-      [old, authority.certificate].every((one) => !isSameAuthority(one, list.authority)),
+    const others = lists.filter(
+      (list) => !isDropped(list.authority) && !isSameAuthority(list.authority, kept),
     );
-    made.push(...(await publishCrls(directory, [signed], kept)));
+    made.push(...(await publishCrls(directory, [signed], others)));
   }
-  made.push(...(await publishAuthorities(directory, await trustedCasExcept(old, directory))));
-  await removeRotation(directory);
-  return made;
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  const remaining = trusted.filter((one) => !isDropped(one));
+  return [...made, ...(await publishAuthorities(directory, remaining))];
 }
 
 function renewAllRequest(directory: string, now: Date) {
   return { directory, files: [], isForced: false, validityMs: undefined, now };
 }
 
-async function trustedCasExcept(authority: Rotation['old'], directory: string) {
-  const trusted = await readCertificates(authorityPaths(directory).certificate);
-  return trusted.filter((one) => !isSameAuthority(one, authority));
-}
-
 function publishAuthorities(
   directory: string,
-  authorities: readonly Rotation['old'][],
+  authorities: readonly X509Certificate[],
 ): Promise<string[]> {
   return publishFile(directory, `${authorityBase}.pem`, authorities.join(''));
 }
@@ -148,7 +191,7 @@ async function copyKey(from: string, path: string): Promise<void> {
  * Deletes the CA rotation files. The private keys are deleted before the certificate that marks the rotation as in
  * progress, so that a finished rotation never leaves a key behind.
  */
-async function removeRotation(directory: string): Promise<void> {
+export async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   // A crash while ca-key.pem was being written leaves a copy in a temporary file.
   for (const path of await listTemporaryFiles(authorityPaths(directory).key))

@@ -1,4 +1,5 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
+import { authorityId } from '../shared/cluster/rotation-steps.ts';
 import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import { type LoadedAuthority, signIdentity } from './authority.ts';
 import { builtInProfiles } from './profiles.ts';
@@ -32,14 +33,9 @@ export async function signUserCertificate(
   const certificate = new X509Certificate(pem);
   const record = {
     serial: certificate.serialNumber,
-    issuer: issuerId(authority.certificate),
+    issuer: authorityId(authority.certificate.fingerprint256),
     issuedMs: now.getTime(),
     expiresMs: notAfterOf(certificate).getTime(),
   };
   return { pem, record };
-}
-
-/** Identifies a CA in certificate records. Abbreviated, because the records count toward the size limit for users. */
-export function issuerId({ fingerprint256 }: X509Certificate): string {
-  return fingerprint256.replaceAll(':', '').slice(0, 16);
 }

@@ -103,7 +103,7 @@ describe('CA rotation in an invited cluster under steady writes', () => {
 
   it('cancels invitations, and settles on one CA after interrupted and concurrent attempts', async () => {
     await mustRun(n1, invite());
-    const { certificatePem: certificate, keyPem: key } = await createNextAuthority(new Date());
+    const { certificatePem: certificate, keyPem: key } = await createNextAuthority('', new Date());
     const advance = (step: string) => client.access.advanceRotation({ step, certificate });
     const install = () =>
       client.access.installAuthority({ certificate, key }, { at: parseEndpoint(n3.endpoint) });

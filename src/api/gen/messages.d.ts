@@ -14722,6 +14722,9 @@ export namespace mokv {
 
                 /** Rotation oldFingerprint */
                 oldFingerprint?: (string|null);
+
+                /** Rotation abandoned */
+                abandoned?: (string[]|null);
             }
 
             /** Represents a Rotation. */
@@ -14744,6 +14747,9 @@ export namespace mokv {
 
                 /** Rotation oldFingerprint. */
                 public oldFingerprint: string;
+
+                /** Rotation abandoned. */
+                public abandoned: string[];
 
                 /**
                  * Creates a new Rotation instance using the specified properties.

@@ -39185,6 +39185,7 @@ export const mokv = $root.mokv = (() => {
                  * @property {string|null} [certificate] Rotation certificate
                  * @property {number|null} [trustedMs] Rotation trustedMs
                  * @property {string|null} [oldFingerprint] Rotation oldFingerprint
+                 * @property {Array.<string>|null} [abandoned] Rotation abandoned
                  */
 
                 /**
@@ -39196,6 +39197,7 @@ export const mokv = $root.mokv = (() => {
                  * @param {mokv.v1.StoredTrust.IRotation=} [properties] Properties to set
                  */
                 function Rotation(properties) {
+                    this.abandoned = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -39235,6 +39237,14 @@ export const mokv = $root.mokv = (() => {
                 Rotation.prototype.oldFingerprint = "";
 
                 /**
+                 * Rotation abandoned.
+                 * @member {Array.<string>} abandoned
+                 * @memberof mokv.v1.StoredTrust.Rotation
+                 * @instance
+                 */
+                Rotation.prototype.abandoned = $util.emptyArray;
+
+                /**
                  * Creates a new Rotation instance using the specified properties.
                  * @function create
                  * @memberof mokv.v1.StoredTrust.Rotation
@@ -39270,6 +39280,9 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.trustedMs);
                     if (message.oldFingerprint != null && Object.hasOwnProperty.call(message, "oldFingerprint"))
                         writer.uint32(/* id 4, wireType 2 =*/34).string(message.oldFingerprint);
+                    if (message.abandoned != null && message.abandoned.length)
+                        for (let i = 0; i < message.abandoned.length; ++i)
+                            writer.uint32(/* id 5, wireType 2 =*/42).string(message.abandoned[i]);
                     return writer;
                 };
 
@@ -39321,6 +39334,12 @@ export const mokv = $root.mokv = (() => {
                             }
                         case 4: {
                                 message.oldFingerprint = reader.string();
+                                break;
+                            }
+                        case 5: {
+                                if (!(message.abandoned && message.abandoned.length))
+                                    message.abandoned = [];
+                                message.abandoned.push(reader.string());
                                 break;
                             }
                         default:

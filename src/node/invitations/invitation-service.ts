@@ -16,7 +16,7 @@ import { RateLimit } from '../http2/abuse-limits.ts';
 import type { Invitation } from '../kv/trust.ts';
 import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
-import { latestRotation } from '../server/administration/rotation-service.ts';
+import { latestRotation } from '../server/administration/rotation-decision.ts';
 import { type AuditRecorder, outcomeOf } from '../server/audit.ts';
 import { invalid } from '../server/errors.ts';
 import { isLeader } from '../server/grpc/leader-calls.ts';

@@ -26,6 +26,8 @@ export interface ClusterRotation {
   readonly certificate: string;
   readonly trustedMs: number;
   readonly oldFingerprint: string;
+  /** The fingerprints of the CAs of canceled and replaced attempts, which members must stop trusting. */
+  readonly abandoned?: string[];
 }
 
 /** See Revocation in access.proto. */
@@ -205,6 +207,7 @@ function readRotation(message: mokv.v1.StoredTrust.IRotation): ClusterRotation {
     certificate: message.certificate ?? '',
     trustedMs: message.trustedMs ?? 0,
     oldFingerprint: message.oldFingerprint ?? '',
+    ...(message.abandoned?.length && { abandoned: message.abandoned }),
   };
 }
 

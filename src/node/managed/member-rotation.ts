@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { mokv } from '../../api/gen/messages.js';
 import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
@@ -12,12 +13,13 @@ import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import {
   concurrentRotationError,
   latestRotation,
-  type RotatingMember,
-} from '../server/administration/rotation-service.ts';
+} from '../server/administration/rotation-decision.ts';
+import type { RotatingMember } from '../server/administration/rotation-service.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import type { Revocations } from '../tls/revocations.ts';
 import type { ManagedNode } from './managed-node.ts';
+import { nextRotationAction, type RotationAction } from './rotation-action.ts';
 
 const limits = {
   /** How often to check for a step that this node missed. */
@@ -37,7 +39,7 @@ export interface MemberRotationOptions {
 export class MemberRotation implements RotatingMember {
   readonly #options: MemberRotationOptions;
   readonly #runSerially = serialQueue();
-  readonly #task = new RepeatedTask(() => this.#catchUp().then(() => limits.checkMs), 0);
+  readonly #task = new RepeatedTask(() => this.catchUp().then(() => limits.checkMs), 0);
   #applied: ClusterRotation | undefined;
   #loggedFailure = '';
 
@@ -87,17 +89,20 @@ export class MemberRotation implements RotatingMember {
     });
   }
 
-  async #catchUp(): Promise<void> {
+  /** Applies the cluster's step if this node has not yet. Never rejects. */
+  async catchUp(): Promise<void> {
     const { node, managed, log } = this.#options;
     const { rotation } = node.subjects.trust;
     if (!managed.isManaged || node.leader === undefined) return;
-    if (rotation === this.#applied || rotation?.step === distributing) return;
+    if (rotation === this.#applied) return;
     try {
       await this.#withRotation((latest) => this.#apply(latest));
       this.#applied = rotation;
     } catch (error) {
       // Without a leader, the node cannot tell whether it has missed a step.
       if (error instanceof MokvError && error.code === 'NO_LEADER') return;
+      // The key normally arrives moments after this step.
+      if (rotation?.step === distributing) return;
       const reason = messageOf(error);
       if (reason !== this.#loggedFailure) log.warn({ reason }, 'CA rotation step not applied');
       this.#loggedFailure = reason;
@@ -116,46 +121,32 @@ export class MemberRotation implements RotatingMember {
     });
   }
 
+  /** Activates the files after each action, so that the node has new certificates before it drops the old CA. */
   async #apply(rotation: ClusterRotation | undefined, keyPem = ''): Promise<void> {
     if (rotation === undefined || rotation === this.#applied) return;
-    const { directory } = this.#options.managed;
-    const { deleteKeysSetAside, installAuthority } = await import('./rotation-files.ts');
-    const local = await this.#changeFiles(() => installAuthority(directory, rotation, keyPem));
-    if (local?.step === 'issue') this.#rejectCertificatesFrom(local.old);
-    if (rotation.step === 'drop') {
-      const { dropOldAuthority } = await import('../../pki/rotation.ts');
-      await this.#changeFiles(async () => {
-        await deleteKeysSetAside(directory, rotation.oldFingerprint);
-        if (local !== undefined) await dropOldAuthority(directory, local, new Date());
+    const { managed, revocations } = this.#options;
+    const { directory } = managed;
+    const { performRotationAction, readLocalAuthorities } = await import('./rotation-files.ts');
+    let last: RotationAction | undefined;
+    do {
+      last = await withConfigurationFile(directory, async () => {
+        const action = nextRotationAction(rotation, await readLocalAuthorities(directory));
+        if (action && isDeepStrictEqual(action, last)) throw ineffectiveError(action, directory);
+        if (action) await performRotationAction(directory, action, rotation, keyPem);
+        await revocations?.load();
+        return action;
       });
-    }
+      await managed.renew();
+    } while (last !== undefined);
     this.#applied = rotation;
   }
+}
 
-  /** Resolves once the changed files are active. */
-  async #changeFiles<Result>(change: () => Promise<Result>): Promise<Result> {
-    const { managed, revocations } = this.#options;
-    const result = await withConfigurationFile(managed.directory, async () => {
-      const changed = await change();
-      await revocations?.load();
-      return changed;
-    });
-    await managed.renew();
-    return result;
-  }
-
-  /** Renewal skips a certificate that the operator installed for another name, or that a CRL lists. */
-  #rejectCertificatesFrom(old: X509Certificate): void {
-    const { certificates, managed } = this.#options;
-    for (const use of ['server', 'peer'] as const) {
-      if (!certificates?.[use].content.certificate.verify(old.publicKey)) continue;
-      throw new MokvError(
-        'CONDITION_FAILED',
-        `the ${use} certificate is still signed by the old CA`,
-        {
-          hint: `delete ${join(managed.directory, `${use}.pem`)} on that node, then run the command again`,
-        },
-      );
-    }
-  }
+function ineffectiveError({ type }: RotationAction, directory: string): MokvError {
+  if (type !== 'reissue')
+    return new MokvError('CONDITION_FAILED', `${type} had no effect on the files in ${directory}`);
+  // Renewal skips a certificate that the operator installed for another name, or that a CRL lists.
+  return new MokvError('CONDITION_FAILED', 'a node certificate is still signed by the old CA', {
+    hint: `delete server.pem and peer.pem in ${directory} on that node, then run the command again`,
+  });
 }

@@ -11,6 +11,18 @@ export type RotationStep = (typeof rotationSteps)[number];
  */
 export const distributing = 'distribute';
 
+/** Calls off a rotation before `issue`. It is also the state of a managed cluster until the next rotation. */
+export const canceled = 'cancel';
+
+export function isRotating(last: string | undefined): boolean {
+  return last === distributing || last === 'trust' || last === 'issue';
+}
+
+/** Identifies a CA in certificate records. Abbreviated, because the records count toward the size limit for users. */
+export function authorityId(fingerprint: string): string {
+  return fingerprint.replaceAll(':', '').slice(0, 16);
+}
+
 export function nextRotationStep(last: string | undefined): RotationStep {
   if (last === 'trust') return 'issue';
   return last === 'issue' ? 'drop' : 'trust';

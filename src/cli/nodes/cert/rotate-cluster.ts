@@ -87,7 +87,10 @@ async function completeLastStep(session: Session, directory: string): Promise<vo
 
 /** Creates a CA and sends it to the members. Resolves with its certificate. */
 async function distributeAuthority(run: RotateRun, session: Session): Promise<string> {
-  const { certificatePem: certificate, keyPem: key } = await createNextAuthority(new Date());
+  const { certificatePem: certificate, keyPem: key } = await createNextAuthority(
+    session.survey.rotation.signerFingerprint,
+    new Date(),
+  );
   const request = { step: distributing, certificate };
   const { canceledInvitations } = await session.access.advanceRotation(request, session.call);
   if (canceledInvitations > 0)

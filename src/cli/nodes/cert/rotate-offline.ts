@@ -3,7 +3,7 @@ import { authorityPaths, type Rotation, readRotation } from '../../../pki/ca-dir
 import { isPresent } from '../../../pki/certificate-files.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
-  dropOldAuthority,
+  endRotation,
   issueFromNewAuthority,
   rejectOldCertificates,
   trustNewAuthority,
@@ -71,7 +71,7 @@ function writeStep(
 ): Promise<string[]> {
   if (step === 'trust' || rotation === undefined) return trustNewAuthority(directory, now);
   if (step === 'issue') return issueFromNewAuthority(directory, now);
-  return dropOldAuthority(directory, rotation, now);
+  return endRotation(directory, { dropped: rotation.old, kept: rotation.new }, now);
 }
 
 const forClients: Readonly<Record<RotationStep, string>> = {

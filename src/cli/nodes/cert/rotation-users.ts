@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
-import { issuerId } from '../../../pki/user-certificate.ts';
+import { authorityId } from '../../../shared/cluster/rotation-steps.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 
@@ -15,7 +15,8 @@ export async function readOutdatedUsers(
   rotation: mokv.v1.RotationStatus | undefined,
 ): Promise<string[]> {
   const { subjects } = await withClient(run, ({ access }, call) => access.listSubjects(call));
-  const newIssuer = rotation && issuerId(new X509Certificate(rotation.certificate));
+  const newIssuer =
+    rotation && authorityId(new X509Certificate(rotation.certificate).fingerprint256);
   const trustedMs = rotation?.trustedMs ?? Number.POSITIVE_INFINITY;
   return subjects
     .filter(

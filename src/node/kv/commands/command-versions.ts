@@ -20,6 +20,7 @@ type Feature = [
 
 /** Newest first. */
 const features: readonly Feature[] = [
+  ['sharedState', 'shared cluster state', changesSharedState],
   ['trust', 'credential management', changesTrust],
   ['wallClock', 'the empty-key condition', (part) => hasPart(part, hasEmptyCondition)],
   [
@@ -46,6 +47,11 @@ export function findUnsupportedFeature(version: number, command: Part): string |
     if (isUsedBy(command)) return feature;
   }
   return findUnsupportedData(command);
+}
+
+function changesSharedState(part: Part): boolean {
+  if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
+  return part.trust?.rotation?.abandoned !== undefined;
 }
 
 function changesTrust(part: Part): boolean {

@@ -46,6 +46,11 @@ export class AccessWriter {
     this.users = users;
   }
 
+  /** The cluster version that a decision may rely on. */
+  get clusterVersion(): number {
+    return usableClusterVersion(this.#node);
+  }
+
   /** Whether every member supports the trust state. Until then, a decision that changes it is rejected. */
   get supportsTrust(): boolean {
     return usableClusterVersion(this.#node) >= clusterVersions.trust;

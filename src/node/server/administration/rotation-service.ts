@@ -1,24 +1,21 @@
 import { X509Certificate } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
-import {
-  distributing,
-  nextRotationStep,
-  rotationSteps,
-} from '../../../shared/cluster/rotation-steps.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
+import { canceled, distributing, rotationSteps } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
-import type { ClusterRotation, Trust } from '../../kv/trust.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import type { AccessWriter, Decision } from './access-writer.ts';
-import type { AccessState } from './subject-changes.ts';
+import type { AccessWriter } from './access-writer.ts';
+import { decideRotationStep } from './rotation-decision.ts';
 
 const limits = { pemCharsMax: 16 * 1024 } as const;
 
-const steps: readonly string[] = [distributing, ...rotationSteps];
+const steps: readonly string[] = [distributing, ...rotationSteps, canceled];
 
 /** This node's part in a CA rotation. Every method rejects on a node that cannot take part. */
 export interface RotatingMember {
@@ -55,8 +52,11 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
         const next = parseAuthority(certificate);
         call.auditDetail = { ca: next.fingerprint256 };
         const signer = await member.readSigner();
-        const { canceledInvitations = 0 } = await writer.commit((state) =>
-          decideStep(state, { step, next, signer }),
+        const { clusterVersion } = writer;
+        if (step === canceled && clusterVersion < clusterVersions.sharedState)
+          throw clusterVersionError('canceling a CA rotation');
+        const { canceledInvitations } = await writer.commit(({ subjects, timeMs }) =>
+          decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),
         );
         return { canceledInvitations };
       },
@@ -74,55 +74,6 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
       },
     }),
   ];
-}
-
-/** Returns the cluster's latest rotation, unless the CA has since been replaced by other means. */
-export function latestRotation(
-  { rotation }: Trust,
-  signer: X509Certificate,
-): ClusterRotation | undefined {
-  const isRelated =
-    rotation?.oldFingerprint === signer.fingerprint256 || rotation?.certificate === `${signer}`;
-  return isRelated ? rotation : undefined;
-}
-
-export function concurrentRotationError(): MokvError {
-  return new MokvError('CONDITION_FAILED', 'another command changed the CA rotation concurrently', {
-    hint: "run 'mokv cert rotate-ca' to see the next step",
-  });
-}
-
-interface StepRequest {
-  readonly step: string;
-  readonly next: X509Certificate;
-  readonly signer: X509Certificate;
-}
-
-function decideStep(
-  { subjects: { trust }, timeMs }: AccessState,
-  { step, next, signer }: StepRequest,
-): Decision & { readonly canceledInvitations?: number } {
-  const last = latestRotation(trust, signer);
-  const certificate = `${next}`;
-  if (last?.certificate === certificate) {
-    const distance = steps.indexOf(step) - steps.indexOf(last.step);
-    if (distance <= 0) return {};
-    if (distance > 1) throw invalid(`${step} is not the next step`);
-    return { trust: { rotation: { ...last, step, trustedMs: last.trustedMs || timeMs } } };
-  }
-  if (step !== distributing || nextRotationStep(last?.step) !== 'trust')
-    throw concurrentRotationError();
-  if (next.publicKey.equals(signer.publicKey)) throw invalid('the new CA must have a new key');
-  const open = [...trust.invitations.values()].filter(
-    ({ usedBy, expiresMs }) => usedBy === '' && expiresMs > timeMs,
-  );
-  return {
-    canceledInvitations: open.length,
-    trust: {
-      rotation: { step, certificate, oldFingerprint: signer.fingerprint256, trustedMs: 0 },
-      removeInvitations: [...trust.invitations.keys()],
-    },
-  };
 }
 
 function parseAuthority(pem: string): X509Certificate {
