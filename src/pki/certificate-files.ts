@@ -1,11 +1,12 @@
-import { access, link, rm } from 'node:fs/promises';
+import { access, link, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { errnoCodeOf, toFileError } from '../shared/files/file-error.ts';
+import { errnoCodeOf, rethrowFileError, toFileError } from '../shared/files/file-error.ts';
+import { replaceFiles } from '../shared/files/replace-files.ts';
 import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
-import { type PemBlock, parsePem } from '../shared/formats/pem.ts';
+import { type PemBlock, parseKeyPair, parsePem } from '../shared/formats/pem.ts';
 import { type CertificateWithKey, type LoadedAuthority, loadAuthority } from './authority.ts';
-import { type NewFile, writeNewFile } from './private-file.ts';
+import { type NewFile, toReplacement } from './private-file.ts';
 
 /** Location of `<base>.pem` and `<base>-key.pem`, following Go mökv's naming. */
 export interface CertificateLocation {
@@ -30,7 +31,7 @@ export function certificatePaths({ directory, base }: CertificateLocation): {
 /**
  * Writes a certificate and its private key (readable only by the owner), and resolves with their paths. Replaced files
  * are backed up with an `.old` suffix, so that they can be restored if other nodes don't trust the new certificate's
- * CA.
+ * CA. Both files are on disk before either is renamed, so a full disk leaves the old pair in place.
  */
 export async function writeCertificateAndKey(
   location: CertificateLocation,
@@ -40,11 +41,39 @@ export async function writeCertificateAndKey(
   const { certificate, key } = certificatePaths(location);
   const { isTemporary } = location;
   if (ifPresent === 'refuse') await rejectExisting(location);
-  else for (const path of [key, certificate]) await backUp(path);
-  await writeNewFile({ path: key, text: pair.keyPem, access: 'private', ifPresent, isTemporary });
-  const text = pair.certificatePem;
-  await writeNewFile({ path: certificate, text, access: 'public', ifPresent, isTemporary });
+  else {
+    await undoInterruptedWrite(location);
+    for (const path of [key, certificate]) await backUp(path);
+  }
+  const files = [
+    toReplacement({ path: key, text: pair.keyPem, access: 'private', ifPresent, isTemporary }),
+    toReplacement({
+      path: certificate,
+      text: pair.certificatePem,
+      access: 'public',
+      ifPresent,
+      isTemporary,
+    }),
+  ];
+  // Replace a lone certificate first, so that a crash cannot leave what looks like a complete pair.
+  if ((await isPresent(certificate)) && !(await isPresent(key))) files.reverse();
+  await replaceFiles(...files);
   return [key, certificate];
+}
+
+/** Restores the previous key if a crash has left a new key with the previous certificate. Needs no disk space. */
+async function undoInterruptedWrite(location: CertificateLocation): Promise<void> {
+  const { certificate, key } = certificatePaths(location);
+  const matches = async (path: string): Promise<boolean> => {
+    try {
+      parseKeyPair(await readPemFile(certificate), await readPemFile(path));
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  if (!(await matches(`${key}.old`)) || (await matches(key))) return;
+  await rename(`${key}.old`, key).catch(rethrowFileError('write', key));
 }
 
 /** Reads a directory's `ca.pem` and `ca-key.pem`. If `ca.pem` has several CAs, picks the one that matches the key. */

@@ -30,12 +30,26 @@ const kubernetesHint =
  * if it is unreadable. Both errors include a fix.
  */
 export async function readSecretFile(path: string, bytesMax: number): Promise<Buffer> {
-  const reader = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
+  const reader = currentReader();
   const { bytes, stats } = await readSmallFile(path, { bytesMax, isRegular: true }).catch(
     (error: unknown) => explainDenial(error, path, reader),
   );
   checkKeyPermissions(await inspectKeyFile(path, stats), reader);
   return bytes;
+}
+
+/** Returns the error that `readSecretFile` would report for a key whose permissions are too open, if any. */
+export async function findOpenPermissions(path: string): Promise<MokvError | undefined> {
+  try {
+    checkKeyPermissions(await inspectKeyFile(path, await stat(path)), currentReader());
+    return undefined;
+  } catch (error) {
+    return error instanceof MokvError ? error : undefined;
+  }
+}
+
+function currentReader(): Reader {
+  return { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
 }
 
 /**

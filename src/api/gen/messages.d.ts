@@ -4457,6 +4457,9 @@ export namespace mokv {
 
             /** StatusResponse nodeVersion */
             nodeVersion?: (string|null);
+
+            /** StatusResponse caKeyWarning */
+            caKeyWarning?: (string|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4620,6 +4623,9 @@ export namespace mokv {
 
             /** StatusResponse nodeVersion. */
             public nodeVersion: string;
+
+            /** StatusResponse caKeyWarning. */
+            public caKeyWarning: string;
 
             /**
              * Creates a new StatusResponse instance using the specified properties.

@@ -11491,6 +11491,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [managed] StatusResponse managed
              * @property {string|null} [uncoveredHost] StatusResponse uncoveredHost
              * @property {string|null} [nodeVersion] StatusResponse nodeVersion
+             * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
              */
 
             /**
@@ -11921,6 +11922,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.nodeVersion = "";
 
+            /**
+             * StatusResponse caKeyWarning.
+             * @member {string} caKeyWarning
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.caKeyWarning = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12107,6 +12116,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 55, wireType 2 =*/442).string(message.uncoveredHost);
                 if (message.nodeVersion != null && Object.hasOwnProperty.call(message, "nodeVersion"))
                     writer.uint32(/* id 56, wireType 2 =*/450).string(message.nodeVersion);
+                if (message.caKeyWarning != null && Object.hasOwnProperty.call(message, "caKeyWarning"))
+                    writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
                 return writer;
             };
 
@@ -12356,6 +12367,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 56: {
                             message.nodeVersion = reader.string();
+                            break;
+                        }
+                    case 62: {
+                            message.caKeyWarning = reader.string();
                             break;
                         }
                     default:

@@ -172,17 +172,19 @@ it("reports whether the backup's users are restored", async () => {
   for (const flags of ['--with-users', '--with-users --dry-run']) {
     const { stderr } = await mokv(`snapshot restore ${file} ${flags}`, { typed: 'n\n' });
     expect(stderr).toContain('removed users, revoked tokens and old passwords become valid again');
+    expect(stderr).toContain('certificates revoked since the backup');
   }
 });
 
 it.each([
-  ['-q', undefined],
+  ['-j', undefined],
   ['--with-users', 1],
 ])('data restore %s leaves users: %s', async (flag, users) => {
   const [file, place] = [join(dir, 'x'), `--data-dir ${join(dir, 'data')} --node-name n1`];
   server.snapshot = snapshotParts({}, { subjects: [{ name: 'ann' }] });
   await mokv(`snapshot save ${file}`);
-  await mokv(`data restore ${file} ${place} ${flag}`);
+  const { stderr } = await mokv(`data restore ${file} ${place} ${flag}`);
+  expect(stderr).toContain('certificates revoked since the backup');
   await mokv(`data save ${file}2 ${place}`);
   expect(JSON.parse((await mokv(`snapshot inspect ${file}2 -j`)).stdout).users).toBe(users);
 });

@@ -107,7 +107,7 @@ export const command: GroupDeclaration = {
 };
 
 const restoredCredentialsWarning =
-  'removed users, revoked tokens and old passwords become valid again';
+  'removed users, revoked tokens and old passwords become valid again, and in a new cluster so do certificates revoked since the backup';
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
   return saveParts(run, file, (consume) =>

@@ -19,6 +19,7 @@ import {
 } from '../../shared/net/certificate-validity.ts';
 import { isLoopback } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import type { NodeConfig, NodeSecurity } from './node-config.ts';
 import { readTlsFiles, type TlsContent } from './read-tls-files.ts';
 import { plainTextWarnings } from './warnings.ts';
@@ -133,24 +134,24 @@ interface Pair {
 }
 
 function validateKeyPair(
-  { files, certificate }: TlsContent,
+  { files, certificate, authority }: TlsContent,
   purpose: 'serverAuth' | 'clientAuth',
   now: Date,
 ): Pair {
   const facts = inspectCertificate(certificate, now);
   const pair = { path: files.certFile, keyPath: files.keyFile, certificate, facts };
-  checkValidityPeriod(pair, now);
+  checkValidityPeriod(pair, notBeforeOf(authority), now);
   checkPurpose(pair, purpose);
   return pair;
 }
 
-function checkValidityPeriod(pair: Pair, now: Date): void {
+function checkValidityPeriod(pair: Pair, authorityFrom: Date, now: Date): void {
   const { path, facts } = pair;
   const today = now.toISOString();
   if (now < facts.notBefore) {
     const from = facts.notBefore.toISOString();
     throw new MokvError('CONFIG', `${path} is not valid before ${from} (current time: ${today})`, {
-      hint: 'check the system clock',
+      hint: earlyHint(pair, now < authorityFrom),
     });
   }
   if (now > facts.notAfter) {
@@ -233,6 +234,25 @@ function checkPeerNodeName({ path, certificate }: Pair, nodeName: string): strin
         : `set node-name to ${nodeId} if this is that node; otherwise run 'mokv cert node ${nodeName}' ` +
           'on the machine with the CA key and use the new files',
     },
+  );
+}
+
+function earlyHint(pair: Pair, isAuthorityEarly: boolean): string {
+  if (isIssuedByMokv(pair) && isAuthorityEarly)
+    return earlyAuthorityHint(hasCaKey(pair.path) ? dirname(pair.path) : 'CA_DIRECTORY');
+  const fix = isIssuedByMokv(pair)
+    ? "run 'mokv cert renew --force' on the machine with the CA key, and install the new files"
+    : renewalHint(pair, hostsOf(pair.facts));
+  return `check the system clock; if it is right, the certificate was issued while a clock was ahead: wait until it is valid, or ${fix}`;
+}
+
+/** The fix for a CA that is not valid yet. */
+export function earlyAuthorityHint(directory: string): string {
+  return (
+    'check the system clock; if it is right, the CA was created while a clock was ahead: wait until the CA is valid, ' +
+    'or stop the node and replace the CA, which keeps the data but invalidates access files: ' +
+    `for step in trust issue drop; do mokv cert rotate-ca $step --offline --force --dir ${shellWord(directory)}; done ` +
+    "(with several nodes, see 'mokv cert rotate-ca --help')"
   );
 }
 

@@ -1,4 +1,4 @@
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { managedHomeForEachTest } from '../../../test/support/managed-home.ts';
 import { readManagedFile, updateManagedFile } from '../config/managed-file.ts';
@@ -129,4 +129,21 @@ it('signs for others with a CA that has node directories only after mokv init', 
   await expect(node.requireAuthority()).rejects.toMatchObject({ code: 'CONDITION_FAILED' });
   await home.init();
   expect((await node.requireAuthority()).certificate.ca).toBe(true);
+});
+
+it('warns once about a CA key that other users can read, and keeps using it', async () => {
+  await home.init();
+  await chmod(home.path('ca-key.pem'), 0o644);
+  const { node, raised } = await run();
+  await node.check();
+  const fix = expect.stringContaining(`chmod 600 ${home.path('ca-key.pem')}`);
+  expect([node.caKeyWarning, home.warnings, node.isManaged, raised.size]).toEqual([
+    fix,
+    [fix],
+    true,
+    0,
+  ]);
+  await chmod(home.path('ca-key.pem'), 0o600);
+  await node.check();
+  expect(node.caKeyWarning).toBe('');
 });

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { LoadedAuthority } from '../../pki/authority.ts';
+import { findOpenPermissions } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import {
   changeManagedFile,
@@ -52,6 +53,7 @@ export class ManagedNode {
   #readCluster: () => ClusterFacts | undefined = () => undefined;
   #state: ManagedState = 'starting';
   #renewer: Renewer = { type: 'operator' };
+  #caKeyWarning = '';
 
   constructor(options: ManagedNodeOptions) {
     this.#options = options;
@@ -65,6 +67,11 @@ export class ManagedNode {
   /** The cert-dir. Only meaningful on a managed node. */
   get directory(): string {
     return this.#options.config.managed?.directory ?? '';
+  }
+
+  /** Why other users can access the CA key in cert-dir, and the fix. Empty if they cannot, or if there is no key. */
+  get caKeyWarning(): string {
+    return this.#caKeyWarning;
   }
 
   /** Whether the node is responsible for the certificate with this use, such as `server` or `ca`. */
@@ -109,6 +116,7 @@ export class ManagedNode {
   /** Updates managed.yaml and the certificates. Never rejects: a failure raises an alarm. */
   async check(): Promise<void> {
     const { log, alarms } = this.#options;
+    await this.#inDirectory((managed) => this.#checkCaKey(managed));
     try {
       if (await this.#inDirectory((managed) => this.#reissue(managed))) await this.#reload();
       alarms.clear('renewal-failed');
@@ -131,6 +139,14 @@ export class ManagedNode {
   ): Promise<Result | undefined> {
     const { managed } = this.#options.config;
     return managed && withConfigurationFile(managedFileIn(managed.directory), () => work(managed));
+  }
+
+  /** Only warns, because earlier releases started with such a key. */
+  async #checkCaKey({ directory }: ManagedConfig): Promise<void> {
+    const error = await findOpenPermissions(join(directory, 'ca-key.pem'));
+    const warning = error ? `${error.message}; ${error.hint}` : '';
+    if (error && warning !== this.#caKeyWarning) this.#options.log.warn({ warning }, 'TLS');
+    this.#caKeyWarning = warning;
   }
 
   /** Gathers the facts for the next step, and notes who renews the certificates. */

@@ -19,6 +19,7 @@ import {
   notAfterOf,
   notBeforeOf,
 } from '../../shared/net/certificate-validity.ts';
+import { earlyAuthorityHint } from '../config/check-tls-files.ts';
 import { splitList } from '../config/check-value.ts';
 import { isRemembering, type ManagedFile, updateManagedFile } from '../config/managed-file.ts';
 import type { ManagedConfig } from '../config/node-config.ts';
@@ -85,7 +86,7 @@ export async function planRenewal(input: RenewalInput): Promise<RenewalPlan> {
       return { due: [], foreign: ownPairs };
     } else foreign.push(base);
   }
-  if (due.length > 0) requireValidSigner(signer, input.now);
+  if (due.length > 0) requireValidSigner(signer, input);
   return { due, foreign };
 }
 
@@ -220,7 +221,7 @@ async function isInCrl(certificate: X509Certificate, directory: string): Promise
 }
 
 /** A clock outside the CA's validity is probably wrong, and must not replace working certificates. */
-function requireValidSigner(signer: X509Certificate, now: Date): void {
+function requireValidSigner(signer: X509Certificate, { managed, now }: RenewalInput): void {
   const [from, until] = [notBeforeOf(signer), notAfterOf(signer)];
   if (now >= from && now < until) return;
   const span = `${from.toISOString()} to ${until.toISOString()}`;
@@ -228,7 +229,10 @@ function requireValidSigner(signer: X509Certificate, now: Date): void {
     'CONFIG',
     `the CA is valid from ${span}, but the current time is ${now.toISOString()}`,
     {
-      hint: `check the system clock${now < from ? '' : "; to replace an expired CA, see 'mokv cert rotate-ca --help'"}`,
+      hint:
+        now < from
+          ? earlyAuthorityHint(managed.directory)
+          : "check the system clock; to replace an expired CA, see 'mokv cert rotate-ca --help'",
     },
   );
 }

@@ -1,9 +1,11 @@
 import { copyFile, rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { runCommand } from '../../../test/support/cli/command-run.ts';
 import { managedHomeForEachTest } from '../../../test/support/managed-home.ts';
 import { issueIdentity } from '../../pki/authority.ts';
 import { readAuthority, writeCertificateAndKey } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
+import type { MokvError } from '../../shared/errors.ts';
 
 const home = managedHomeForEachTest();
 
@@ -57,6 +59,26 @@ it.each([-30, 4000])("signs nothing at day %i, outside the CA's validity", async
   const failure = { hint: expect.stringContaining('check the system clock') };
   expect(await changedBy(() => expect(home.start()).rejects.toMatchObject(failure))).toEqual([]);
 });
+
+it.each(['managed', 'unmanaged'])(
+  'gives a %s node a repair for a CA from a fast clock',
+  async (kind) => {
+    home.passDays(1);
+    await home.start();
+    if (kind === 'unmanaged') await rm(home.path('managed.yaml'));
+    home.passDays(-1);
+    const { hint } = await home.start().then(
+      () => expect.unreachable(),
+      (error: MokvError) => error,
+    );
+    const [, steps = '', command = ''] =
+      /clock was ahead.* in (.*); do mokv (.*); done/.exec(hint ?? '') ?? [];
+    for (const step of steps.split(' '))
+      await runCommand(command.replace('$step', step).split(' '));
+    await home.start();
+    expect(home.warnings).toEqual([]);
+  },
+);
 
 it('does not keep renewing certificates that expire with the CA', async () => {
   await home.start();

@@ -33,13 +33,18 @@ function toCertificateInfo(use: string, certificate: X509Certificate): mokv.v1.I
 interface TlsParts {
   readonly config: NodeConfig;
   readonly certificates: Certificates | undefined;
-  readonly managed: { readonly isManaged: boolean; manages(use: string): boolean };
+  readonly managed: {
+    readonly isManaged: boolean;
+    readonly caKeyWarning: string;
+    manages(use: string): boolean;
+  };
 }
 
 export function tlsStatusOf({ config, certificates, managed }: TlsParts): TlsStatus {
   if (certificates === undefined) return { managed: false };
   return {
     managed: managed.isManaged,
+    caKeyWarning: managed.caKeyWarning,
     uncoveredHost: findUncoveredHost(certificates.server.content.certificate, config) ?? '',
     certificateExpiryMs: validityOf(certificates.server.content.firstExpiring).expiryMs,
     certificates: certificateInfos(certificates, managed),

@@ -14,6 +14,7 @@ import {
   withFile,
 } from '../../cluster/snapshot.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
+import { printWarning } from '../../output/output.ts';
 import {
   clusterRecord,
   clusterSchema,
@@ -79,6 +80,9 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
     data_dir: dataDir,
   };
   await printRestored(run, contents, { lines, record });
+  // Even without the users, the policy file grants access to certificates such as root's.
+  if (config.security !== undefined && !run.options.withUsers)
+    await printWarning(run, 'certificates revoked since the backup become valid again');
 }
 
 function nextStep({ nodeName, founders }: NodeConfig): string {

@@ -103,3 +103,9 @@ it('reports a localhost certificate on a network address as a notice', () => {
     { severity: 'notice', fix: expect.stringContaining('--host 10.0.0.1') },
   ]);
 });
+
+it('reports a CA key that other users can read as a notice', () => {
+  expect(findingsOf({ caKeyWarning: 'ca-key.pem has mode 0644' })).toMatchObject([
+    { code: 'ca-key-exposed', severity: 'notice', evidence: 'ca-key.pem has mode 0644' },
+  ]);
+});

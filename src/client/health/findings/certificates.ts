@@ -53,6 +53,7 @@ export function* certificateFindings(facts: HealthContext): Findings {
   yield* expiryFindings(facts);
   yield* authorityFindings(facts);
   yield* hostFindings(facts);
+  yield* caKeyFindings(facts);
   for (const [id, node] of memberStatuses(facts)) {
     for (const { use, reason } of rejectedTlsFiles(node)) {
       yield {
@@ -136,6 +137,20 @@ function* hostFindings(facts: HealthContext): Findings {
       what: `the server certificate of ${id} is only valid for localhost`,
       evidence: `curl and etcdctl reject it at ${host}`,
       fix: `on ${id}: mokv cert server --host ${host} --force; if the CA key is on another host, run it there with --name ${id}, and install the result as server.pem and server-key.pem`,
+    };
+  }
+}
+
+function* caKeyFindings(facts: HealthContext): Findings {
+  for (const [id, { caKeyWarning }] of memberStatuses(facts)) {
+    if (!caKeyWarning) continue;
+    yield {
+      code: 'ca-key-exposed',
+      severity: 'notice',
+      subjects: [id],
+      what: `the permissions of the CA key on ${id} are too open`,
+      evidence: caKeyWarning,
+      fix: `run that command on ${id}; if someone else may have read the key, rotate the CA: mokv cert rotate-ca trust`,
     };
   }
 }

@@ -48,7 +48,7 @@ export interface ClusterServiceOptions {
 /** The TLS fields of a status response. Empty for a node without TLS. */
 export type TlsStatus = Pick<
   mokv.v1.IStatusResponse,
-  'certificateExpiryMs' | 'certificates' | 'tlsFiles' | 'managed' | 'uncoveredHost'
+  'certificateExpiryMs' | 'certificates' | 'tlsFiles' | 'managed' | 'uncoveredHost' | 'caKeyWarning'
 >;
 
 /** Implements the mokv.v1.Cluster admin service. */

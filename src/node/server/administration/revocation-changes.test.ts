@@ -9,7 +9,11 @@ import {
 import type { RevokedCertificate } from '../../kv/trust.ts';
 import { readTrust } from '../../kv/trust.ts';
 import { findRevocation } from '../access/users/revoked-certificates.ts';
-import { planRevocations, revokeDroppedUsers } from './revocation-changes.ts';
+import {
+  keepCertificateRecords,
+  planRevocations,
+  revokeDroppedUsers,
+} from './revocation-changes.ts';
 
 const hourMs = 3600_000;
 const allOf = (user: string, revokedMs: number): RevokedCertificate => ({
@@ -25,7 +29,8 @@ function restore(
   revocations: RevokedCertificate[] = [],
 ): Subjects {
   const access = { subjects: { subjects, loginKey: '' }, trust: { revocations } };
-  return withRestoredAccess(before, revokeDroppedUsers(before, access, 9 * hourMs));
+  const extended = keepCertificateRecords(before, revokeDroppedUsers(before, access, 9 * hourMs));
+  return withRestoredAccess(before, extended);
 }
 
 it.each([
@@ -108,4 +113,15 @@ describe('adding a revocation', () => {
     });
     expect(plan(20_000, () => true).isOverLimit).toBe(true);
   });
+});
+
+it.each([
+  ['nothing is revoked', [], ['0A', '0B', '0C']],
+  ['the backup has revoked the earlier ones', [allOf('sam', 3 * hourMs)], ['0A', '0C']],
+  ['one is revoked by serial', [{ ...allOf('sam', hourMs), serial: '0C' }], ['0A', '0B']],
+])('lists the certificates that work after a restore when %s', (_, revocations, serials) => {
+  const issued = ['0A', '0B', '0C'].map((serial, at) => ({ serial, issuedMs: 2 * at * hourMs }));
+  const sam = (count: number) => readSubject({ name: 'sam', certificates: issued.slice(0, count) });
+  const after = restore(restore(noSubjects, [sam(3)]), [sam(1)], revocations);
+  expect(after.byName.get('sam')?.certificates.map(({ serial }) => serial)).toEqual(serials);
 });

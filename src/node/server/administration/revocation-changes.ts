@@ -2,7 +2,14 @@ import { methodName } from '../../../shared/events/cluster-event.ts';
 import { decodeEvent } from '../../../shared/events/event-codec.ts';
 import { normalizeSerial } from '../../../shared/formats/serial-number.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { type RestoredAccess, type Subjects, withRestoredAccess } from '../../kv/subjects.ts';
+import {
+  encodedSubjectsBytes,
+  indexByName,
+  type RestoredAccess,
+  type Subjects,
+  subjectsBytesMax,
+  withRestoredAccess,
+} from '../../kv/subjects.ts';
 import {
   type Invitation,
   noTrust,
@@ -170,4 +177,24 @@ export function revokeDroppedUsers(
   const revocations = [...(access.trust?.revocations ?? []), ...added];
   const removeInvitations = openInvitations(before, added, timeMs).map(({ serial }) => serial);
   return { ...access, trust: { ...access.trust, revocations, removeInvitations } };
+}
+
+/**
+ * Extends a restore to keep the records of certificates that are not in the backup and still work afterward, so that
+ * they are listed and their expiry is reported. Apply `revokeDroppedUsers` first.
+ */
+export function keepCertificateRecords(before: Subjects, access: RestoredAccess): RestoredAccess {
+  if (access.subjects === undefined) return access;
+  const { revocations } = withRestoredAccess(before, access).trust;
+  const subjects = access.subjects.subjects.map((user) => {
+    const known = new Set(user.certificates.map(({ serial }) => serial));
+    // A record would exempt its certificate from the revocation of all that the user had at that time.
+    const revokedMs = revocations.get(revocationKey({ serial: '', user: user.name }))?.revokedMs;
+    const newer = (before.byName.get(user.name)?.certificates ?? []).filter(
+      ({ serial, issuedMs = 0 }) => !known.has(serial) && issuedMs > (revokedMs ?? -1),
+    );
+    return user.isRole ? user : { ...user, certificates: [...user.certificates, ...newer] };
+  });
+  const fits = encodedSubjectsBytes({ byName: indexByName(subjects) }) <= subjectsBytesMax;
+  return fits ? { ...access, subjects: { ...access.subjects, subjects } } : access;
 }

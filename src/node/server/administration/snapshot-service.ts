@@ -25,7 +25,7 @@ import {
   malformedSnapshotError,
 } from './backup-reader.ts';
 import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
-import { revokeDroppedUsers } from './revocation-changes.ts';
+import { keepCertificateRecords, revokeDroppedUsers } from './revocation-changes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
@@ -211,6 +211,7 @@ class Restore {
     const { keys, leases, kept } = backup;
     const revision = this.#targetRevision(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
+    const { subjects } = this.#node;
     const finish = {
       restoreId: this.#id,
       keys,
@@ -219,7 +220,7 @@ class Restore {
       revision,
       lastLeaseId,
       ...(this.#version >= clusterVersions.trust
-        ? revokeDroppedUsers(this.#node.subjects, access, Date.now())
+        ? keepCertificateRecords(subjects, revokeDroppedUsers(subjects, access, Date.now()))
         : access),
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {

@@ -1,0 +1,37 @@
+import { copyFile, readFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { managedHomeForEachTest } from '../../test/support/managed-home.ts';
+import { writeCertificateAndKey } from './certificate-files.ts';
+
+const home = managedHomeForEachTest();
+
+const readPair = (suffix = '') =>
+  Promise.all(
+    ['peer.pem', 'peer-key.pem'].map((name) => readFile(home.path(name + suffix), 'utf8')),
+  );
+
+function replacePair(certificatePem: string) {
+  const location = { directory: home.path(''), base: 'peer' };
+  return writeCertificateAndKey(location, { keyPem: 'key', certificatePem }, 'replace');
+}
+
+/** Fails after the key has been written, as when the disk has room for only one file. */
+const failToReplacePair = () => expect(replacePair(0 as unknown as string)).rejects.toThrow();
+
+it('keeps the old key if the certificate cannot be written', async () => {
+  await home.start();
+  const before = await readPair();
+  await failToReplacePair();
+  expect(await readPair()).toEqual(before);
+});
+
+it('recovers the old pair after a crash between the two renames, even if the next write fails', async () => {
+  await home.start();
+  const before = await readPair();
+  await copyFile(home.path('peer-key.pem'), home.path('peer-key.pem.old'));
+  await copyFile(home.path('server-key.pem'), home.path('peer-key.pem'));
+  await failToReplacePair();
+  expect(await readPair()).toEqual(before);
+  await replacePair('certificate');
+  expect([await readPair(), await readPair('.old')]).toEqual([['certificate', 'key'], before]);
+});
