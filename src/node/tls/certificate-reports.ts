@@ -13,7 +13,7 @@ const uses = ['server', 'peer'] as const;
 /** Lists the active certificates. The peer CA is included only if it differs from the client CA. */
 export function certificateInfos(
   { server, peer }: Certificates,
-  managed: TlsParts['managed'],
+  managed: Pick<TlsParts['managed'], 'manages'>,
 ): mokv.v1.ICertificateInfo[] {
   const [serverCa, peerCa] = [server.content.authority, peer.content.authority];
   return [
