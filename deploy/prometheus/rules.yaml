@@ -321,3 +321,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has scheduled backups enabled, but no backup exists."
           runbook: docs/running/alerts.md#mokvbackupmissing
+
+      - alert: MokvBackupStopped
+        expr: max by (job, namespace) (mokv_backup_members) == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} had scheduled backups, but no running member has backup-dir."
+          runbook: docs/running/alerts.md#mokvbackupstopped

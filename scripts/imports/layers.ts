@@ -88,6 +88,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     '{shared,api}/**',
     'node/{membership,observability,runtime,server,storage}/**',
     'node/config/node-config.ts',
+    'node/kv/trust.ts',
     'node/gossip/core/output.ts',
     'node:*',
     'npm:zod',

@@ -219,6 +219,11 @@ export const clusterService = {
     mokv.v1.TransferLeadershipResponse,
   ),
   stepDown: method('/mokv.v1.Cluster/StepDown', mokv.v1.StepDownRequest, mokv.v1.StepDownResponse),
+  dismissBackups: method(
+    '/mokv.v1.Cluster/DismissBackups',
+    mokv.v1.DismissBackupsRequest,
+    mokv.v1.DismissBackupsResponse,
+  ),
 };
 
 export const invitationService = {

@@ -74,6 +74,28 @@ describe.concurrent('three nodes with one configuration', () => {
       /\nbackup: +last backup \d+s ago by n\d\ncluster/,
     );
     expect(await readdir(join(home, 'backups'))).toEqual([file]);
+
+    // The first saver is still down. After the others restart without backup-dir, only the log knows that it has one.
+    const survivors = nodes.filter((node) => node !== first);
+    for (const node of survivors) await node.end('SIGKILL');
+    const bare = survivors.map((node) => node.without('--backup-'));
+    context.onTestFinished(
+      async () => void (await Promise.all(bare.map((node) => node.end('SIGKILL')))),
+    );
+    for (const node of bare) node.spawn();
+    await untilReady(bare);
+    const run = (...words: string[]) => (bare[0] as NodeProcess).run([...words, '--insecure']);
+    await expect
+      .poll(async () => (await run('check')).stdout)
+      .toContain(`no node with backup-dir is responding: ${status.node.id}\n`);
+    expect((await run('snapshot', 'dismiss')).stderr).toContain('backup-dir is still set on');
+    expect((await run('member', 'remove', status.node.id, '-y')).stderr).toContain(
+      'scheduled backups stop',
+    );
+    expect((await run('doctor')).stdout).toContain('scheduled backups have stopped');
+    expect(await run('check')).toMatchObject({ code: 8 });
+    expect(await run('snapshot', 'dismiss')).toMatchObject({ code: 0 });
+    expect((await run('check')).stdout).not.toContain('backup');
   });
 
   it('form one cluster from a backup restored on the first node', async (context) => {
@@ -180,6 +202,6 @@ async function exported(node: NodeProcess): Promise<string[]> {
 
 async function backupMetrics({ ports }: NodeProcess): Promise<Record<string, number>> {
   const text = await (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text();
-  const samples = [...text.matchAll(/^mokv_backup_(\w+) (\S+)$/gm)];
+  const samples = [...text.matchAll(/^mokv_backup_(?!members)(\w+) (\S+)$/gm)];
   return Object.fromEntries(samples.map(([, name, value]) => [name, Number(value)]));
 }

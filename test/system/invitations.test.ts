@@ -24,6 +24,7 @@ require('node:module').syncBuiltinESMExports();
 
 const started: NodeProcess[] = [];
 const tokens: string[] = [];
+const auditedPrefixes = ['secret/', 'a, b', ' "ü\\ #: \u2028\ufeff😀$HOME '];
 let first: NodeProcess;
 let second: NodeProcess;
 
@@ -54,7 +55,12 @@ async function invite(via: NodeProcess, ...flags: string[]): Promise<string> {
 }
 
 beforeAll(async () => {
-  first = await start(await newNode('n1'));
+  const node = await newNode('n1');
+  const config = join(node.home, 'mokv.yaml');
+  await writeFile(config, `audit-reads: ${JSON.stringify(auditedPrefixes)}\naudit-writes: "*"\n`);
+  const backups = ['--backup-dir', join(node.home, 'backups'), '--backup-command', 'true hunter2'];
+  await node.run(['init', '--node-name', 'n1']);
+  first = await start(node.with('--config-file', config, ...backups));
   await first.run(['set', 'greeting', 'hello']);
 });
 
@@ -101,6 +107,20 @@ it('starts with the policy and gossip key that the cluster changed to after init
   expect(await read(second, 'gossip.key')).toBe(await read(first, 'gossip.key'));
   await expect.poll(() => read(second, 'managed.yaml')).not.toContain('invited-by');
   expect((await second.run(['get', 'greeting'])).stdout).toContain('hello');
+});
+
+it('copies the audited prefixes, and names the backup settings that it does not copy', async () => {
+  for (const prefix of auditedPrefixes) await second.run(['get', `${prefix}key`]);
+  const log = join(second.home, '.mokv', 'data', 'audit.log');
+  await expect
+    .poll(async () => (await readFile(log, 'utf8')).match(/"operation":"get"/g))
+    .toHaveLength(3);
+  expect((await first.run(['doctor'])).stdout).not.toContain('audit');
+  const { stderr } = await second.run(['invite', '--address', second.endpoint]);
+  expect(stderr).toContain('the backup settings of n1: backup-dir, backup-command\n');
+  expect(await readFile(join(second.home, '.mokv', 'managed.yaml'), 'utf8')).not.toContain(
+    'backup',
+  );
 });
 
 it('keeps the second node from voting, and explains why', async () => {

@@ -4458,6 +4458,12 @@ export namespace mokv {
             /** StatusResponse nodeVersion */
             nodeVersion?: (string|null);
 
+            /** StatusResponse backupCoverage */
+            backupCoverage?: (mokv.v1.IBackupCoverage|null);
+
+            /** StatusResponse auditedPrefixes */
+            auditedPrefixes?: (mokv.v1.IAuditedPrefixes|null);
+
             /** StatusResponse caKeyWarning */
             caKeyWarning?: (string|null);
         }
@@ -4623,6 +4629,12 @@ export namespace mokv {
 
             /** StatusResponse nodeVersion. */
             public nodeVersion: string;
+
+            /** StatusResponse backupCoverage. */
+            public backupCoverage?: (mokv.v1.IBackupCoverage|null);
+
+            /** StatusResponse auditedPrefixes. */
+            public auditedPrefixes?: (mokv.v1.IAuditedPrefixes|null);
 
             /** StatusResponse caKeyWarning. */
             public caKeyWarning: string;
@@ -5110,6 +5122,159 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupStatus;
+        }
+
+        /** Properties of a BackupCoverage. */
+        interface IBackupCoverage {
+
+            /** BackupCoverage members */
+            members?: (mokv.v1.IBackupMember[]|null);
+
+            /** BackupCoverage dismissed */
+            dismissed?: (boolean|null);
+        }
+
+        /** Represents a BackupCoverage. */
+        class BackupCoverage implements IBackupCoverage {
+
+            /**
+             * Constructs a new BackupCoverage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IBackupCoverage);
+
+            /** BackupCoverage members. */
+            public members: mokv.v1.IBackupMember[];
+
+            /** BackupCoverage dismissed. */
+            public dismissed: boolean;
+
+            /**
+             * Creates a new BackupCoverage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupCoverage instance
+             */
+            public static create(properties?: mokv.v1.IBackupCoverage): mokv.v1.BackupCoverage;
+
+            /**
+             * Encodes the specified BackupCoverage message. Does not implicitly {@link mokv.v1.BackupCoverage.verify|verify} messages.
+             * @param message BackupCoverage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IBackupCoverage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupCoverage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupCoverage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupCoverage;
+        }
+
+        /** Properties of a BackupMember. */
+        interface IBackupMember {
+
+            /** BackupMember id */
+            id?: (string|null);
+
+            /** BackupMember settings */
+            settings?: (string[]|null);
+        }
+
+        /** Represents a BackupMember. */
+        class BackupMember implements IBackupMember {
+
+            /**
+             * Constructs a new BackupMember.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IBackupMember);
+
+            /** BackupMember id. */
+            public id: string;
+
+            /** BackupMember settings. */
+            public settings: string[];
+
+            /**
+             * Creates a new BackupMember instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupMember instance
+             */
+            public static create(properties?: mokv.v1.IBackupMember): mokv.v1.BackupMember;
+
+            /**
+             * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.BackupMember.verify|verify} messages.
+             * @param message BackupMember message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupMember message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupMember
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupMember;
+        }
+
+        /** Properties of an AuditedPrefixes. */
+        interface IAuditedPrefixes {
+
+            /** AuditedPrefixes reads */
+            reads?: (string[]|null);
+
+            /** AuditedPrefixes writes */
+            writes?: (string[]|null);
+        }
+
+        /** Represents an AuditedPrefixes. */
+        class AuditedPrefixes implements IAuditedPrefixes {
+
+            /**
+             * Constructs a new AuditedPrefixes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IAuditedPrefixes);
+
+            /** AuditedPrefixes reads. */
+            public reads: string[];
+
+            /** AuditedPrefixes writes. */
+            public writes: string[];
+
+            /**
+             * Creates a new AuditedPrefixes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AuditedPrefixes instance
+             */
+            public static create(properties?: mokv.v1.IAuditedPrefixes): mokv.v1.AuditedPrefixes;
+
+            /**
+             * Encodes the specified AuditedPrefixes message. Does not implicitly {@link mokv.v1.AuditedPrefixes.verify|verify} messages.
+             * @param message AuditedPrefixes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IAuditedPrefixes, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AuditedPrefixes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns AuditedPrefixes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AuditedPrefixes;
         }
 
         /** Properties of a TlsFiles. */
@@ -5977,6 +6142,84 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownResponse;
+        }
+
+        /** Properties of a DismissBackupsRequest. */
+        interface IDismissBackupsRequest {
+        }
+
+        /** Represents a DismissBackupsRequest. */
+        class DismissBackupsRequest implements IDismissBackupsRequest {
+
+            /**
+             * Constructs a new DismissBackupsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IDismissBackupsRequest);
+
+            /**
+             * Creates a new DismissBackupsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DismissBackupsRequest instance
+             */
+            public static create(properties?: mokv.v1.IDismissBackupsRequest): mokv.v1.DismissBackupsRequest;
+
+            /**
+             * Encodes the specified DismissBackupsRequest message. Does not implicitly {@link mokv.v1.DismissBackupsRequest.verify|verify} messages.
+             * @param message DismissBackupsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IDismissBackupsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DismissBackupsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns DismissBackupsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsRequest;
+        }
+
+        /** Properties of a DismissBackupsResponse. */
+        interface IDismissBackupsResponse {
+        }
+
+        /** Represents a DismissBackupsResponse. */
+        class DismissBackupsResponse implements IDismissBackupsResponse {
+
+            /**
+             * Constructs a new DismissBackupsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IDismissBackupsResponse);
+
+            /**
+             * Creates a new DismissBackupsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DismissBackupsResponse instance
+             */
+            public static create(properties?: mokv.v1.IDismissBackupsResponse): mokv.v1.DismissBackupsResponse;
+
+            /**
+             * Encodes the specified DismissBackupsResponse message. Does not implicitly {@link mokv.v1.DismissBackupsResponse.verify|verify} messages.
+             * @param message DismissBackupsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IDismissBackupsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DismissBackupsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns DismissBackupsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsResponse;
         }
 
         /** Properties of a ClusterEventsRequest. */
@@ -11579,6 +11822,12 @@ export namespace mokv {
 
             /** RedeemInvitationResponse isMember */
             isMember?: (boolean|null);
+
+            /** RedeemInvitationResponse auditReads */
+            auditReads?: (string[]|null);
+
+            /** RedeemInvitationResponse auditWrites */
+            auditWrites?: (string[]|null);
         }
 
         /** Represents a RedeemInvitationResponse. */
@@ -11616,6 +11865,12 @@ export namespace mokv {
 
             /** RedeemInvitationResponse isMember. */
             public isMember: boolean;
+
+            /** RedeemInvitationResponse auditReads. */
+            public auditReads: string[];
+
+            /** RedeemInvitationResponse auditWrites. */
+            public auditWrites: string[];
 
             /**
              * Creates a new RedeemInvitationResponse instance using the specified properties.
@@ -14648,6 +14903,9 @@ export namespace mokv {
 
             /** StoredTrust rotation */
             rotation?: (mokv.v1.StoredTrust.IRotation|null);
+
+            /** StoredTrust backups */
+            backups?: (mokv.v1.StoredTrust.IBackups|null);
         }
 
         /** Represents a StoredTrust. */
@@ -14686,6 +14944,9 @@ export namespace mokv {
             /** StoredTrust rotation. */
             public rotation?: (mokv.v1.StoredTrust.IRotation|null);
 
+            /** StoredTrust backups. */
+            public backups?: (mokv.v1.StoredTrust.IBackups|null);
+
             /**
              * Creates a new StoredTrust instance using the specified properties.
              * @param [properties] Properties to set
@@ -14713,6 +14974,108 @@ export namespace mokv {
         }
 
         namespace StoredTrust {
+
+            /** Properties of a Backups. */
+            interface IBackups {
+
+                /** Backups members */
+                members?: (mokv.v1.StoredTrust.IBackupMember[]|null);
+
+                /** Backups dismissed */
+                dismissed?: (boolean|null);
+            }
+
+            /** Represents a Backups. */
+            class Backups implements IBackups {
+
+                /**
+                 * Constructs a new Backups.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IBackups);
+
+                /** Backups members. */
+                public members: mokv.v1.StoredTrust.IBackupMember[];
+
+                /** Backups dismissed. */
+                public dismissed: boolean;
+
+                /**
+                 * Creates a new Backups instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Backups instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IBackups): mokv.v1.StoredTrust.Backups;
+
+                /**
+                 * Encodes the specified Backups message. Does not implicitly {@link mokv.v1.StoredTrust.Backups.verify|verify} messages.
+                 * @param message Backups message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IBackups, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Backups message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Backups
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Backups;
+            }
+
+            /** Properties of a BackupMember. */
+            interface IBackupMember {
+
+                /** BackupMember id */
+                id?: (string|null);
+
+                /** BackupMember settings */
+                settings?: (string[]|null);
+            }
+
+            /** Represents a BackupMember. */
+            class BackupMember implements IBackupMember {
+
+                /**
+                 * Constructs a new BackupMember.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IBackupMember);
+
+                /** BackupMember id. */
+                public id: string;
+
+                /** BackupMember settings. */
+                public settings: string[];
+
+                /**
+                 * Creates a new BackupMember instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns BackupMember instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IBackupMember): mokv.v1.StoredTrust.BackupMember;
+
+                /**
+                 * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.StoredTrust.BackupMember.verify|verify} messages.
+                 * @param message BackupMember message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupMember message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupMember
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.BackupMember;
+            }
 
             /** Properties of a Rotation. */
             interface IRotation {

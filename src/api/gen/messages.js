@@ -11491,6 +11491,8 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [managed] StatusResponse managed
              * @property {string|null} [uncoveredHost] StatusResponse uncoveredHost
              * @property {string|null} [nodeVersion] StatusResponse nodeVersion
+             * @property {mokv.v1.IBackupCoverage|null} [backupCoverage] StatusResponse backupCoverage
+             * @property {mokv.v1.IAuditedPrefixes|null} [auditedPrefixes] StatusResponse auditedPrefixes
              * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
              */
 
@@ -11923,6 +11925,22 @@ export const mokv = $root.mokv = (() => {
             StatusResponse.prototype.nodeVersion = "";
 
             /**
+             * StatusResponse backupCoverage.
+             * @member {mokv.v1.IBackupCoverage|null|undefined} backupCoverage
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.backupCoverage = null;
+
+            /**
+             * StatusResponse auditedPrefixes.
+             * @member {mokv.v1.IAuditedPrefixes|null|undefined} auditedPrefixes
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.auditedPrefixes = null;
+
+            /**
              * StatusResponse caKeyWarning.
              * @member {string} caKeyWarning
              * @memberof mokv.v1.StatusResponse
@@ -12116,6 +12134,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 55, wireType 2 =*/442).string(message.uncoveredHost);
                 if (message.nodeVersion != null && Object.hasOwnProperty.call(message, "nodeVersion"))
                     writer.uint32(/* id 56, wireType 2 =*/450).string(message.nodeVersion);
+                if (message.backupCoverage != null && Object.hasOwnProperty.call(message, "backupCoverage"))
+                    $root.mokv.v1.BackupCoverage.encode(message.backupCoverage, writer.uint32(/* id 58, wireType 2 =*/466).fork(), q + 1).ldelim();
+                if (message.auditedPrefixes != null && Object.hasOwnProperty.call(message, "auditedPrefixes"))
+                    $root.mokv.v1.AuditedPrefixes.encode(message.auditedPrefixes, writer.uint32(/* id 59, wireType 2 =*/474).fork(), q + 1).ldelim();
                 if (message.caKeyWarning != null && Object.hasOwnProperty.call(message, "caKeyWarning"))
                     writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
                 return writer;
@@ -12367,6 +12389,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 56: {
                             message.nodeVersion = reader.string();
+                            break;
+                        }
+                    case 58: {
+                            message.backupCoverage = $root.mokv.v1.BackupCoverage.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 59: {
+                            message.auditedPrefixes = $root.mokv.v1.AuditedPrefixes.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 62: {
@@ -13596,6 +13626,424 @@ export const mokv = $root.mokv = (() => {
             };
 
             return BackupStatus;
+        })();
+
+        v1.BackupCoverage = (function() {
+
+            /**
+             * Properties of a BackupCoverage.
+             * @memberof mokv.v1
+             * @interface IBackupCoverage
+             * @property {Array.<mokv.v1.IBackupMember>|null} [members] BackupCoverage members
+             * @property {boolean|null} [dismissed] BackupCoverage dismissed
+             */
+
+            /**
+             * Constructs a new BackupCoverage.
+             * @memberof mokv.v1
+             * @classdesc Represents a BackupCoverage.
+             * @implements IBackupCoverage
+             * @constructor
+             * @param {mokv.v1.IBackupCoverage=} [properties] Properties to set
+             */
+            function BackupCoverage(properties) {
+                this.members = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BackupCoverage members.
+             * @member {Array.<mokv.v1.IBackupMember>} members
+             * @memberof mokv.v1.BackupCoverage
+             * @instance
+             */
+            BackupCoverage.prototype.members = $util.emptyArray;
+
+            /**
+             * BackupCoverage dismissed.
+             * @member {boolean} dismissed
+             * @memberof mokv.v1.BackupCoverage
+             * @instance
+             */
+            BackupCoverage.prototype.dismissed = false;
+
+            /**
+             * Creates a new BackupCoverage instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.BackupCoverage
+             * @static
+             * @param {mokv.v1.IBackupCoverage=} [properties] Properties to set
+             * @returns {mokv.v1.BackupCoverage} BackupCoverage instance
+             */
+            BackupCoverage.create = function create(properties) {
+                return new BackupCoverage(properties);
+            };
+
+            /**
+             * Encodes the specified BackupCoverage message. Does not implicitly {@link mokv.v1.BackupCoverage.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.BackupCoverage
+             * @static
+             * @param {mokv.v1.IBackupCoverage} message BackupCoverage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupCoverage.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        $root.mokv.v1.BackupMember.encode(message.members[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.dismissed != null && Object.hasOwnProperty.call(message, "dismissed"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dismissed);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupCoverage message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.BackupCoverage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.BackupCoverage} BackupCoverage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupCoverage.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.BackupCoverage();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push($root.mokv.v1.BackupMember.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.dismissed = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return BackupCoverage;
+        })();
+
+        v1.BackupMember = (function() {
+
+            /**
+             * Properties of a BackupMember.
+             * @memberof mokv.v1
+             * @interface IBackupMember
+             * @property {string|null} [id] BackupMember id
+             * @property {Array.<string>|null} [settings] BackupMember settings
+             */
+
+            /**
+             * Constructs a new BackupMember.
+             * @memberof mokv.v1
+             * @classdesc Represents a BackupMember.
+             * @implements IBackupMember
+             * @constructor
+             * @param {mokv.v1.IBackupMember=} [properties] Properties to set
+             */
+            function BackupMember(properties) {
+                this.settings = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BackupMember id.
+             * @member {string} id
+             * @memberof mokv.v1.BackupMember
+             * @instance
+             */
+            BackupMember.prototype.id = "";
+
+            /**
+             * BackupMember settings.
+             * @member {Array.<string>} settings
+             * @memberof mokv.v1.BackupMember
+             * @instance
+             */
+            BackupMember.prototype.settings = $util.emptyArray;
+
+            /**
+             * Creates a new BackupMember instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.BackupMember
+             * @static
+             * @param {mokv.v1.IBackupMember=} [properties] Properties to set
+             * @returns {mokv.v1.BackupMember} BackupMember instance
+             */
+            BackupMember.create = function create(properties) {
+                return new BackupMember(properties);
+            };
+
+            /**
+             * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.BackupMember.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.BackupMember
+             * @static
+             * @param {mokv.v1.IBackupMember} message BackupMember message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupMember.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.settings != null && message.settings.length)
+                    for (let i = 0; i < message.settings.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.settings[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupMember message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.BackupMember
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.BackupMember} BackupMember
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupMember.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.BackupMember();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.settings && message.settings.length))
+                                message.settings = [];
+                            message.settings.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return BackupMember;
+        })();
+
+        v1.AuditedPrefixes = (function() {
+
+            /**
+             * Properties of an AuditedPrefixes.
+             * @memberof mokv.v1
+             * @interface IAuditedPrefixes
+             * @property {Array.<string>|null} [reads] AuditedPrefixes reads
+             * @property {Array.<string>|null} [writes] AuditedPrefixes writes
+             */
+
+            /**
+             * Constructs a new AuditedPrefixes.
+             * @memberof mokv.v1
+             * @classdesc Represents an AuditedPrefixes.
+             * @implements IAuditedPrefixes
+             * @constructor
+             * @param {mokv.v1.IAuditedPrefixes=} [properties] Properties to set
+             */
+            function AuditedPrefixes(properties) {
+                this.reads = [];
+                this.writes = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * AuditedPrefixes reads.
+             * @member {Array.<string>} reads
+             * @memberof mokv.v1.AuditedPrefixes
+             * @instance
+             */
+            AuditedPrefixes.prototype.reads = $util.emptyArray;
+
+            /**
+             * AuditedPrefixes writes.
+             * @member {Array.<string>} writes
+             * @memberof mokv.v1.AuditedPrefixes
+             * @instance
+             */
+            AuditedPrefixes.prototype.writes = $util.emptyArray;
+
+            /**
+             * Creates a new AuditedPrefixes instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.AuditedPrefixes
+             * @static
+             * @param {mokv.v1.IAuditedPrefixes=} [properties] Properties to set
+             * @returns {mokv.v1.AuditedPrefixes} AuditedPrefixes instance
+             */
+            AuditedPrefixes.create = function create(properties) {
+                return new AuditedPrefixes(properties);
+            };
+
+            /**
+             * Encodes the specified AuditedPrefixes message. Does not implicitly {@link mokv.v1.AuditedPrefixes.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.AuditedPrefixes
+             * @static
+             * @param {mokv.v1.IAuditedPrefixes} message AuditedPrefixes message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AuditedPrefixes.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.reads != null && message.reads.length)
+                    for (let i = 0; i < message.reads.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.reads[i]);
+                if (message.writes != null && message.writes.length)
+                    for (let i = 0; i < message.writes.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.writes[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AuditedPrefixes message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.AuditedPrefixes
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.AuditedPrefixes} AuditedPrefixes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AuditedPrefixes.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.AuditedPrefixes();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.reads && message.reads.length))
+                                message.reads = [];
+                            message.reads.push(reader.string());
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.writes && message.writes.length))
+                                message.writes = [];
+                            message.writes.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return AuditedPrefixes;
         })();
 
         v1.TlsFiles = (function() {
@@ -15914,6 +16362,214 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StepDownResponse;
+        })();
+
+        v1.DismissBackupsRequest = (function() {
+
+            /**
+             * Properties of a DismissBackupsRequest.
+             * @memberof mokv.v1
+             * @interface IDismissBackupsRequest
+             */
+
+            /**
+             * Constructs a new DismissBackupsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a DismissBackupsRequest.
+             * @implements IDismissBackupsRequest
+             * @constructor
+             * @param {mokv.v1.IDismissBackupsRequest=} [properties] Properties to set
+             */
+            function DismissBackupsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new DismissBackupsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.DismissBackupsRequest
+             * @static
+             * @param {mokv.v1.IDismissBackupsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.DismissBackupsRequest} DismissBackupsRequest instance
+             */
+            DismissBackupsRequest.create = function create(properties) {
+                return new DismissBackupsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified DismissBackupsRequest message. Does not implicitly {@link mokv.v1.DismissBackupsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.DismissBackupsRequest
+             * @static
+             * @param {mokv.v1.IDismissBackupsRequest} message DismissBackupsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DismissBackupsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a DismissBackupsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.DismissBackupsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.DismissBackupsRequest} DismissBackupsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DismissBackupsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.DismissBackupsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return DismissBackupsRequest;
+        })();
+
+        v1.DismissBackupsResponse = (function() {
+
+            /**
+             * Properties of a DismissBackupsResponse.
+             * @memberof mokv.v1
+             * @interface IDismissBackupsResponse
+             */
+
+            /**
+             * Constructs a new DismissBackupsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a DismissBackupsResponse.
+             * @implements IDismissBackupsResponse
+             * @constructor
+             * @param {mokv.v1.IDismissBackupsResponse=} [properties] Properties to set
+             */
+            function DismissBackupsResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new DismissBackupsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.DismissBackupsResponse
+             * @static
+             * @param {mokv.v1.IDismissBackupsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.DismissBackupsResponse} DismissBackupsResponse instance
+             */
+            DismissBackupsResponse.create = function create(properties) {
+                return new DismissBackupsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified DismissBackupsResponse message. Does not implicitly {@link mokv.v1.DismissBackupsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.DismissBackupsResponse
+             * @static
+             * @param {mokv.v1.IDismissBackupsResponse} message DismissBackupsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DismissBackupsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a DismissBackupsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.DismissBackupsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.DismissBackupsResponse} DismissBackupsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DismissBackupsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.DismissBackupsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return DismissBackupsResponse;
         })();
 
         v1.ClusterEventsRequest = (function() {
@@ -30834,6 +31490,8 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [seeds] RedeemInvitationResponse seeds
              * @property {Object.<string,string>|null} [settings] RedeemInvitationResponse settings
              * @property {boolean|null} [isMember] RedeemInvitationResponse isMember
+             * @property {Array.<string>|null} [auditReads] RedeemInvitationResponse auditReads
+             * @property {Array.<string>|null} [auditWrites] RedeemInvitationResponse auditWrites
              */
 
             /**
@@ -30847,6 +31505,8 @@ export const mokv = $root.mokv = (() => {
             function RedeemInvitationResponse(properties) {
                 this.seeds = [];
                 this.settings = {};
+                this.auditReads = [];
+                this.auditWrites = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -30926,6 +31586,22 @@ export const mokv = $root.mokv = (() => {
             RedeemInvitationResponse.prototype.isMember = false;
 
             /**
+             * RedeemInvitationResponse auditReads.
+             * @member {Array.<string>} auditReads
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.auditReads = $util.emptyArray;
+
+            /**
+             * RedeemInvitationResponse auditWrites.
+             * @member {Array.<string>} auditWrites
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.auditWrites = $util.emptyArray;
+
+            /**
              * Creates a new RedeemInvitationResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RedeemInvitationResponse
@@ -30973,6 +31649,12 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 8, wireType 2 =*/66).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.settings[keys[i]]).ldelim();
                 if (message.isMember != null && Object.hasOwnProperty.call(message, "isMember"))
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.isMember);
+                if (message.auditReads != null && message.auditReads.length)
+                    for (let i = 0; i < message.auditReads.length; ++i)
+                        writer.uint32(/* id 10, wireType 2 =*/82).string(message.auditReads[i]);
+                if (message.auditWrites != null && message.auditWrites.length)
+                    for (let i = 0; i < message.auditWrites.length; ++i)
+                        writer.uint32(/* id 11, wireType 2 =*/90).string(message.auditWrites[i]);
                 return writer;
             };
 
@@ -31073,6 +31755,18 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 9: {
                             message.isMember = reader.bool();
+                            break;
+                        }
+                    case 10: {
+                            if (!(message.auditReads && message.auditReads.length))
+                                message.auditReads = [];
+                            message.auditReads.push(reader.string());
+                            break;
+                        }
+                    case 11: {
+                            if (!(message.auditWrites && message.auditWrites.length))
+                                message.auditWrites = [];
+                            message.auditWrites.push(reader.string());
                             break;
                         }
                     default:
@@ -38932,6 +39626,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [removeInvitations] StoredTrust removeInvitations
              * @property {Array.<string>|null} [removePendingVoters] StoredTrust removePendingVoters
              * @property {mokv.v1.StoredTrust.IRotation|null} [rotation] StoredTrust rotation
+             * @property {mokv.v1.StoredTrust.IBackups|null} [backups] StoredTrust backups
              */
 
             /**
@@ -39028,6 +39723,14 @@ export const mokv = $root.mokv = (() => {
              */
             StoredTrust.prototype.rotation = null;
 
+            /**
+             * StoredTrust backups.
+             * @member {mokv.v1.StoredTrust.IBackups|null|undefined} backups
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.backups = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -39090,6 +39793,8 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.removePendingVoters[i]);
                 if (message.rotation != null && Object.hasOwnProperty.call(message, "rotation"))
                     $root.mokv.v1.StoredTrust.Rotation.encode(message.rotation, writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                if (message.backups != null && Object.hasOwnProperty.call(message, "backups"))
+                    $root.mokv.v1.StoredTrust.Backups.encode(message.backups, writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -39177,6 +39882,10 @@ export const mokv = $root.mokv = (() => {
                             message.rotation = $root.mokv.v1.StoredTrust.Rotation.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 12: {
+                            message.backups = $root.mokv.v1.StoredTrust.Backups.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -39189,6 +39898,282 @@ export const mokv = $root.mokv = (() => {
                 }
                 return message;
             };
+
+            StoredTrust.Backups = (function() {
+
+                /**
+                 * Properties of a Backups.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IBackups
+                 * @property {Array.<mokv.v1.StoredTrust.IBackupMember>|null} [members] Backups members
+                 * @property {boolean|null} [dismissed] Backups dismissed
+                 */
+
+                /**
+                 * Constructs a new Backups.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a Backups.
+                 * @implements IBackups
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IBackups=} [properties] Properties to set
+                 */
+                function Backups(properties) {
+                    this.members = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Backups members.
+                 * @member {Array.<mokv.v1.StoredTrust.IBackupMember>} members
+                 * @memberof mokv.v1.StoredTrust.Backups
+                 * @instance
+                 */
+                Backups.prototype.members = $util.emptyArray;
+
+                /**
+                 * Backups dismissed.
+                 * @member {boolean} dismissed
+                 * @memberof mokv.v1.StoredTrust.Backups
+                 * @instance
+                 */
+                Backups.prototype.dismissed = false;
+
+                /**
+                 * Creates a new Backups instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.Backups
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IBackups=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.Backups} Backups instance
+                 */
+                Backups.create = function create(properties) {
+                    return new Backups(properties);
+                };
+
+                /**
+                 * Encodes the specified Backups message. Does not implicitly {@link mokv.v1.StoredTrust.Backups.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.Backups
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IBackups} message Backups message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Backups.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.members != null && message.members.length)
+                        for (let i = 0; i < message.members.length; ++i)
+                            $root.mokv.v1.StoredTrust.BackupMember.encode(message.members[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.dismissed != null && Object.hasOwnProperty.call(message, "dismissed"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dismissed);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Backups message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.Backups
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.Backups} Backups
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Backups.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.Backups();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                message.members.push($root.mokv.v1.StoredTrust.BackupMember.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 2: {
+                                message.dismissed = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Backups;
+            })();
+
+            StoredTrust.BackupMember = (function() {
+
+                /**
+                 * Properties of a BackupMember.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IBackupMember
+                 * @property {string|null} [id] BackupMember id
+                 * @property {Array.<string>|null} [settings] BackupMember settings
+                 */
+
+                /**
+                 * Constructs a new BackupMember.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a BackupMember.
+                 * @implements IBackupMember
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IBackupMember=} [properties] Properties to set
+                 */
+                function BackupMember(properties) {
+                    this.settings = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupMember id.
+                 * @member {string} id
+                 * @memberof mokv.v1.StoredTrust.BackupMember
+                 * @instance
+                 */
+                BackupMember.prototype.id = "";
+
+                /**
+                 * BackupMember settings.
+                 * @member {Array.<string>} settings
+                 * @memberof mokv.v1.StoredTrust.BackupMember
+                 * @instance
+                 */
+                BackupMember.prototype.settings = $util.emptyArray;
+
+                /**
+                 * Creates a new BackupMember instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.BackupMember
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IBackupMember=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.BackupMember} BackupMember instance
+                 */
+                BackupMember.create = function create(properties) {
+                    return new BackupMember(properties);
+                };
+
+                /**
+                 * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.StoredTrust.BackupMember.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.BackupMember
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IBackupMember} message BackupMember message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupMember.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                    if (message.settings != null && message.settings.length)
+                        for (let i = 0; i < message.settings.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.settings[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupMember message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.BackupMember
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.BackupMember} BackupMember
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupMember.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.BackupMember();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.settings && message.settings.length))
+                                    message.settings = [];
+                                message.settings.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupMember;
+            })();
 
             StoredTrust.Rotation = (function() {
 

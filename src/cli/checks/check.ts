@@ -97,10 +97,10 @@ async function checkCluster(run: Run<typeof flags>): Promise<void> {
   if (format === 'nagios') throw new ReportedExit(rankOf(state));
   if (state === 'ok') return;
   const failed = checks.filter((check) => check.state !== 'ok');
+  const isOnlyBackup = failed.every(({ name }) => name === 'backup');
+  const backup = assessment.findings.find(({ check }) => check === 'backup');
   throw new MokvError('UNHEALTHY', failed.map(({ text }) => text).join('; '), {
-    hint: failed.every(({ name }) => name === 'backup')
-      ? "run 'mokv events' to see the backup attempts"
-      : "run 'mokv doctor' for suggested fixes",
+    hint: (isOnlyBackup && backup?.fix) || "run 'mokv doctor' for suggested fixes",
   });
 }
 

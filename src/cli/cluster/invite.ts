@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { invitationIdOf, parseInvitation } from '../../api/invitation-token.ts';
 import { systemCertDir } from '../../client/contexts/local-node.ts';
+import { ignoreMokvError } from '../../shared/errors.ts';
 import { isLoopback, parseEndpoint } from '../../shared/net/host-port.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
 import { invitationPrefix } from '../../shared/text/secret-text.ts';
@@ -16,6 +17,7 @@ import {
   writeLines,
 } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
+import { warnOfUncopiedSettings } from './backup-settings.ts';
 import { parseAddresses } from './users/credential-flags.ts';
 import { printWarnings } from './users/subject-output.ts';
 
@@ -80,8 +82,11 @@ async function createInvitation(run: Run<typeof createFlags>): Promise<void> {
     quiet,
     output,
   } = run.options;
-  const response = await withClient(run, ({ access }, call) =>
-    access.createInvitation({ ttlMs, addrs, replaces }, call),
+  const [response, status] = await withClient(run, ({ access, cluster }, call) =>
+    Promise.all([
+      access.createInvitation({ ttlMs, addrs, replaces }, call),
+      cluster.status(call).catch(ignoreMokvError),
+    ]),
   );
   const { token, members, certDir } = response;
   const record = toRecord(response.invitation);
@@ -108,6 +113,7 @@ async function createInvitation(run: Run<typeof createFlags>): Promise<void> {
     );
   }
   await printWarnings(run, response.warnings);
+  await warnOfUncopiedSettings(run, status);
 }
 
 /** Assumes that the new node is installed in the same way as the leader. */

@@ -7,6 +7,7 @@ import {
 import { withClient } from '../arguments/connection-options.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
+import { warnOfLostSettings } from './backup-settings.ts';
 import { warnOfCaKey } from './member/change-member.ts';
 import { describeRemoval } from './member/preview-change.ts';
 
@@ -31,6 +32,7 @@ async function leave(run: Run<ConfirmOptions>): Promise<void> {
   const server = status.servers.find((one) => one.id === id);
   const consequence =
     server === undefined ? `${id} is not a member` : describeRemoval(status, server);
+  await warnOfLostSettings(run, status, id);
   await confirm(run, `${consequence}. Remove and stop ${id}?`);
   // Start a new deadline, because the user may have spent a long time at the prompt.
   await withClient(run, async ({ cluster, gossip }, call) => {

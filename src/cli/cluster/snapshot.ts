@@ -11,7 +11,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
-import { withTransferClient } from '../arguments/connection-options.ts';
+import { withClient, withTransferClient } from '../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
 import { withSpooledStdin } from '../arguments/read-input.ts';
 import {
@@ -103,11 +103,24 @@ export const command: GroupDeclaration = {
         }),
       action: restoreSnapshot,
     }),
+    dismiss: defineCommand({
+      sentence: 'Dismiss the warning that scheduled backups have stopped.',
+      examples: ['mokv snapshot dismiss'],
+      exitCodes: [0, 2, 4, 5, 6, 7],
+      notes: 'Fails while any member has backup-dir, even a member that is down.',
+      schema: ({ z }) => z.object({ dismissed: z.literal(true) }),
+      action: dismissStoppedBackups,
+    }),
   },
 };
 
 const restoredCredentialsWarning =
   'removed users, revoked tokens and old passwords become valid again, and in a new cluster so do certificates revoked since the backup';
+
+async function dismissStoppedBackups(run: Run): Promise<void> {
+  await withClient(run, ({ cluster }, call) => cluster.dismissBackups(call));
+  await printResult(run, { text: 'OK', record: { dismissed: true } });
+}
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
   return saveParts(run, file, (consume) =>

@@ -205,6 +205,11 @@ export class ClusterClient {
     await this.#calls.unary(clusterService.stepDown, {}, callKinds.leaderChange, call);
   }
 
+  /** Accepts that scheduled backups have stopped. Rejects with CONDITION_FAILED while a member has backup-dir. */
+  async dismissBackups(call: CallOptions): Promise<void> {
+    await this.#calls.unary(clusterService.dismissBackups, {}, callKinds.leaderChange, call);
+  }
+
   /**
    * Lists every node in the Raft configuration or the gossip pool. Details for unreachable nodes come from their peers.
    */

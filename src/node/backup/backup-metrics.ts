@@ -1,5 +1,6 @@
 import type { MetricFamily } from '../observability/metric-families.ts';
 import type { Backups } from './backups.ts';
+import type { CoverageRecorder } from './coverage-recorder.ts';
 
 export function backupMetrics(everyMs: number, backups: Backups): MetricFamily[] {
   return [
@@ -29,4 +30,12 @@ export function backupMetrics(everyMs: number, backups: Backups): MetricFamily[]
       read: () => (backups.record.saved?.durationMs ?? 0) / 1000,
     },
   ];
+}
+
+export function coverageMetric(recorder: CoverageRecorder): MetricFamily {
+  return {
+    name: 'mokv_backup_members',
+    help: 'Running members that have backup-dir. Absent unless the cluster expects scheduled backups.',
+    read: () => recorder.runningMembers,
+  };
 }

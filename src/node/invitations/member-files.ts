@@ -34,7 +34,7 @@ interface MemberFileSources {
 
 /** Reads this node's copy of the secrets and settings that every member needs. */
 export async function readMemberFiles({
-  config: { gossipKeyFile, security },
+  config: { gossipKeyFile, security, audit },
   configuration,
   authorization,
   managed: { directory },
@@ -54,6 +54,8 @@ export async function readMemberFiles({
     gossipKeys: await read(gossipKeyFile),
     crl: await read(security?.crlFile),
     settings: Object.fromEntries(changed.map((key) => [key, configuration[key] ?? ''])),
+    auditReads: [...audit.reads],
+    auditWrites: [...audit.writes],
   };
 }
 

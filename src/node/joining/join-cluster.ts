@@ -147,6 +147,8 @@ async function toInstallation(
     managed: {
       settings: {
         ...Object.fromEntries(shared),
+        ...(response.auditReads.length > 0 && { 'audit-reads': response.auditReads }),
+        ...(response.auditWrites.length > 0 && { 'audit-writes': response.auditWrites }),
         ...(response.crl.length > 0 && { 'tls-crl-file': `./${memberFileNames.crl}` }),
         ...(response.gossipKeys.length === 0 && { 'insecure-gossip': 'true' }),
         ...settings,

@@ -132,11 +132,16 @@ export function withRestoredAccess(
   const revocations = (trust?.revocations ?? []).filter(
     (one) => one.revokedMs >= (before.trust.revocations.get(revocationKey(one))?.revokedMs ?? 0),
   );
+  // A restore must not undo a dismissal, or forget the members that save backups.
+  const { backups } = before.trust;
   return withoutRevokedRecords({
     version: before.version + 1,
     loginKey: (subjects ?? before).loginKey,
     byName: subjects ? indexByName(subjects.subjects) : before.byName,
-    trust: withTrustChange(before.trust, trust && { ...trust, revocations }),
+    trust: withTrustChange(
+      before.trust,
+      trust && { ...trust, revocations, ...(backups && { backups }) },
+    ),
   });
 }
 

@@ -2,12 +2,13 @@ import { expect, it } from 'vitest';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { setUser, someTrust, someUser } from '../../../test/support/kv/subjects.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { accessToRestore } from '../server/administration/backup-reader.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
 import { SnapshotReader } from './snapshot/snapshot-reader.ts';
 import { encodeKeys } from './snapshot/snapshot-writer.ts';
 import { Store } from './store.ts';
-import { toSubjectsMessage } from './subjects.ts';
+import { noSubjects, toSubjectsMessage, withRestoredAccess } from './subjects.ts';
 import { inheritTrust, noTrust, withTrustChange } from './trust.ts';
 
 const trust = withTrustChange(noTrust, someTrust);
@@ -62,4 +63,39 @@ it('remembers the last eight clusters that it was recovered from', () => {
   for (const clusterId of '0123456789')
     state = withTrustChange(noTrust, inheritTrust({ trust: state, clusterId }, true));
   expect(state.formerClusterIds.join('')).toBe('23456789');
+});
+
+const covered = { members: [{ id: 'n1', settings: ['backup-dir'] }], dismissed: false };
+const stopped = { members: [], dismissed: false };
+const dismissed = { members: [], dismissed: true };
+
+it('records the members that save backups from cluster version 14', () => {
+  const record = { ...setTrust, trust: { backups: covered } };
+  const older = raiseVersion(new Store(), clusterVersions.directories);
+  const store = raiseVersion(new Store());
+  expect([...apply(older, record), ...apply(store, record)]).toEqual(['rejected', 'done']);
+  expect(restartOf(store).subjects.trust.backups).toEqual(covered);
+});
+
+it.each([
+  ['a new cluster expect backups', { saved: covered, own: undefined }, 14, stopped],
+  [
+    'no cluster expect backups that were dismissed',
+    { saved: dismissed, own: undefined },
+    14,
+    undefined,
+  ],
+  ['a cluster keep its own members', { saved: covered, own: covered }, 14, covered],
+  ['a cluster keep its dismissal', { saved: covered, own: dismissed }, 14, dismissed],
+  ['an older cluster ignore the record', { saved: covered, own: undefined }, 13, undefined],
+])('lets %s after a restore', (_, { saved, own }, version, expected) => {
+  const backup = { clusterId: 'b', subjects: [], trust: { ...noTrust, backups: saved } };
+  const before = { ...noSubjects, trust: { ...noTrust, backups: own } };
+  const after = withRestoredAccess(before, accessToRestore(backup, false, version));
+  expect(after.trust.backups).toEqual(expected);
+});
+
+it('still expects backups after a recovery', () => {
+  const source = { trust: { ...noTrust, backups: covered }, clusterId: '' };
+  expect(inheritTrust(source, true)).toEqual({ backups: stopped });
 });

@@ -18,6 +18,7 @@ export interface Trust {
   readonly pendingVoters: readonly string[];
   readonly formerClusterIds: readonly string[];
   readonly rotation?: ClusterRotation | undefined;
+  readonly backups?: BackupCoverage | undefined;
 }
 
 /** The latest CA rotation. It stays on record after its last step, for members that missed that step. */
@@ -28,6 +29,12 @@ export interface ClusterRotation {
   readonly oldFingerprint: string;
   /** The fingerprints of the CAs of canceled and replaced attempts, which members must stop trusting. */
   readonly abandoned?: string[];
+}
+
+/** See BackupCoverage in cluster.proto. */
+export interface BackupCoverage {
+  readonly members: { readonly id: string; readonly settings: string[] }[];
+  readonly dismissed: boolean;
 }
 
 /** See Revocation in access.proto. */
@@ -60,6 +67,7 @@ export interface TrustChange {
   readonly pendingVoters?: string[];
   readonly formerClusterIds?: string[];
   readonly rotation?: ClusterRotation;
+  readonly backups?: BackupCoverage;
   readonly removeRevocations?: string[];
   readonly removeInvitations?: string[];
   readonly removePendingVoters?: string[];
@@ -103,6 +111,7 @@ export function withTrustChange(before: Trust, change: TrustChange | undefined):
     ),
     formerClusterIds: excessIds > 0 ? formerIds.slice(excessIds) : formerIds,
     rotation: change.rotation ?? before.rotation,
+    backups: change.backups ?? before.backups,
   };
 }
 
@@ -131,18 +140,28 @@ function updateList(
 
 /** Drops the parts that concern the current members. They are left out of backups. */
 export function withoutMembership(trust: Trust): Trust {
-  return { ...trust, invitations: noTrust.invitations, pendingVoters: [], rotation: undefined };
+  const backups =
+    trust.backups?.dismissed === false ? { members: [], dismissed: false } : undefined;
+  return {
+    ...trust,
+    invitations: noTrust.invitations,
+    pendingVoters: [],
+    rotation: undefined,
+    backups,
+  };
 }
 
 /**
  * What a restore or recovery takes over from the cluster with the given ID. Revocations always carry over, because they
- * also cover policy file users. The rest lets the users keep their credentials, so it comes only with the users.
+ * also cover policy file users, and so does the fact that the data had scheduled backups. The rest lets the users keep
+ * their credentials, so it comes only with the users.
  */
 export function inheritTrust(
   { trust, clusterId }: { readonly trust: Trust; readonly clusterId: string },
   withUsers: boolean,
 ): TrustChange | undefined {
-  if (!withUsers) return toTrustMessage({ ...noTrust, revocations: trust.revocations });
+  const { revocations, backups } = withoutMembership(trust);
+  if (!withUsers) return toTrustMessage({ ...noTrust, revocations, backups });
   const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
   // A recovered node keeps its CA files, so it must be able to finish a rotation.
   return toTrustMessage({
@@ -164,6 +183,7 @@ export function toTrustMessage(trust: Trust): TrustChange | undefined {
     pendingVoters: [...trust.pendingVoters],
     formerClusterIds: [...trust.formerClusterIds],
     rotation: trust.rotation ?? null,
+    backups: trust.backups ?? null,
   });
   return Object.keys(message).length === 0 ? undefined : message;
 }
@@ -186,6 +206,7 @@ export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
     ...(pendingVoters?.length && { pendingVoters }),
     ...(formerClusterIds?.length && { formerClusterIds }),
     ...(message.rotation && { rotation: readRotation(message.rotation) }),
+    ...(message.backups && { backups: readBackups(message.backups) }),
     ...(removeRevocations?.length && { removeRevocations }),
     ...(removeInvitations?.length && { removeInvitations }),
     ...(removePendingVoters?.length && { removePendingVoters }),
@@ -208,6 +229,16 @@ function readRotation(message: mokv.v1.StoredTrust.IRotation): ClusterRotation {
     trustedMs: message.trustedMs ?? 0,
     oldFingerprint: message.oldFingerprint ?? '',
     ...(message.abandoned?.length && { abandoned: message.abandoned }),
+  };
+}
+
+function readBackups({ members, dismissed }: mokv.v1.StoredTrust.IBackups): BackupCoverage {
+  return {
+    members: (members ?? []).map(({ id, settings }) => ({
+      id: id ?? '',
+      settings: settings ?? [],
+    })),
+    dismissed: dismissed ?? false,
   };
 }
 

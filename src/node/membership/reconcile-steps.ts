@@ -27,6 +27,8 @@ export const gossipTags = {
   joined: 'joined',
   /** Set by nodes with backup-dir: last success, last failure, and whether a backup is running (backup/schedule.ts). */
   backup: 'backup',
+  /** Which backup settings the node has (backup/coverage.ts). Unlike `backup`, it is set from the first message on. */
+  backupSettings: 'backup_set',
   /** Hashes of the node's store at a log index, used to detect divergence (verification/contents-report.ts). */
   contents: 'contents',
   /** The node's memory budget (member-memory.ts). */

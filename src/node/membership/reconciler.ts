@@ -63,6 +63,7 @@ export interface NodeTags {
   readonly founding?: string | undefined;
   readonly clusterId?: string | undefined;
   readonly memory?: string;
+  readonly backupSettings?: string | undefined;
 }
 
 export interface ReconcilerOptions {
@@ -388,7 +389,16 @@ function addressConflictError({ id, address }: Step & { readonly type: 'move' })
 
 /** Builds this node's gossip tags. */
 export function buildGossipTags(
-  { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId, memory }: NodeTags,
+  {
+    rpcAddress,
+    clientAddress,
+    joinToken,
+    nonVoter,
+    founding,
+    clusterId,
+    memory,
+    backupSettings,
+  }: NodeTags,
   joined: readonly string[],
 ): ReadonlyMap<string, string> {
   const tags = new Map<string, string>([
@@ -402,6 +412,7 @@ export function buildGossipTags(
   if (founding !== undefined) tags.set(gossipTags.founding, founding);
   if (clusterId !== undefined) tags.set(gossipTags.cluster, clusterId);
   if (memory !== undefined) tags.set(gossipTags.memory, memory);
+  if (backupSettings !== undefined) tags.set(gossipTags.backupSettings, backupSettings);
   if (joined.length > 0) tags.set(gossipTags.joined, joined.join(','));
   return tags;
 }

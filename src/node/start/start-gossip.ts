@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
+import { formatSettingsTag } from '../backup/coverage.ts';
+import { configKeys } from '../config/config-keys.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
@@ -58,6 +60,9 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
     memory: encodeMemoryTag(config, parts.node.quota.own, exemption),
+    backupSettings: formatSettingsTag(
+      (key) => parts.configuration[key] !== configKeys[key].default,
+    ),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({

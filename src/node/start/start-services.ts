@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import type { Backups } from '../backup/backups.ts';
+import { dismissBackupsRpc } from '../backup/coverage-recorder.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { invitationRpcs } from '../invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../invitations/member-files.ts';
@@ -50,6 +51,7 @@ import { startTlsGrpcServer } from '../tls/client-tls.ts';
 import { type AuthoritySource, createUserSigner } from '../tls/user-signer.ts';
 import { createLogInspection } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
+import { startCoverageRecorder } from './start-backups.ts';
 
 const limits = {
   /** During shutdown, connections that make no progress for this long are closed. */
@@ -85,6 +87,7 @@ export async function startServices(
   const access = { users, authorization: users ?? authorization };
   const accessWriter = users && new AccessWriter(node, users);
   options.membership.pendingVoters.writer = accessWriter;
+  const coverage = startCoverageRecorder(shutdown, options, accessWriter);
   const memory = new CallMemory(node, config.limits);
   const store = new StoreService({
     clients: memory.clients,
@@ -112,15 +115,8 @@ export async function startServices(
         store,
         scheme: certificates ? 'https' : 'http',
       }),
-      ...clusterRpcs({
-        ...options,
-        leaderCalls: options.forwarding,
-        tls: () => tlsStatusOf(options),
-        revocations: () => revocationsOf(options),
-        usage,
-        ownElectionTimeoutMs: config.electionTimeoutMs,
-        auditFailure: () => options.audit.failure,
-      }),
+      ...clusterRpcs({ ...options, ...statusSources(options, users), usage, coverage }),
+      dismissBackupsRpc(coverage),
       ...observationRpcs({
         ...options,
         ...access,
@@ -170,6 +166,19 @@ function observeNode(
     rulesDigest: () => authorization.activeRules.digest,
   });
   metrics.register(state);
+}
+
+function statusSources(options: StartServicesOptions, users: ClusterUsers | undefined) {
+  const { config, audit, authorization, forwarding } = options;
+  return {
+    leaderCalls: forwarding,
+    tls: () => tlsStatusOf(options),
+    revocations: () => revocationsOf(options),
+    ownElectionTimeoutMs: config.electionTimeoutMs,
+    auditFailure: () => audit.failure,
+    auditedPrefixes: (user: string) =>
+      (users ?? authorization).policy.allowsCluster(user, 'admin') ? config.audit : undefined,
+  };
 }
 
 function startGrpc(

@@ -115,6 +115,7 @@ function formatAction(action: AdminAction): string | undefined {
     RevokeCertificates: 'request certificate revocation',
     RevokeToken: `revoke a token for ${subject}`,
     SaveSnapshot: 'download a snapshot',
+    DismissBackups: 'dismiss the warning that backups have stopped',
     RestoreSnapshot: `${object.dry_run ? 'validate' : 'restore'} a snapshot`,
     Restore: 'restore the data directory from a backup',
     Recover: 'recover the data directory as a new cluster',

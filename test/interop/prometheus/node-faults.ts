@@ -262,6 +262,8 @@ export const nodeFaults: readonly Fault[] = [
         firing: ['MokvBackupFailing n1', 'MokvBackupTooOld'],
       },
       { act: makeRoomForBackups, load: untilNewBackup, minutes: 5, firing: [] },
+      { act: restartWithoutBackups, minutes: 31, firing: ['MokvBackupStopped'] },
+      { act: ({ client }) => client.cluster.dismissBackups({}), minutes: 1, firing: [] },
     ],
   },
 ];
@@ -334,6 +336,14 @@ async function installCertificate(
 async function makeRoomForBackups(cluster: WatchedCluster): Promise<void> {
   await rm(ballastIn(cluster, 'backups'));
   await cluster.until('n1', backupFailed, 0);
+}
+
+async function restartWithoutBackups(cluster: WatchedCluster): Promise<void> {
+  const node = cluster.node('n1').without('--backup-');
+  await cluster.node('n1').end('SIGTERM');
+  cluster.nodes.set('n1', node);
+  await node.start();
+  await cluster.until('n1', 'mokv_backup_members', 0);
 }
 
 /** Waits for a recent backup. On a busy machine, one can take longer than two backup intervals. */

@@ -134,6 +134,14 @@ export class NodeProcess {
     return this.withOnly(...this.#flags, ...flags);
   }
 
+  /** The same node without the flags that start with `prefix`, and without their values. */
+  without(prefix: string): NodeProcess {
+    const flags = this.#flags;
+    return this.withOnly(
+      ...flags.filter((flag, at) => ![flag, flags[at - 1]].some((one) => one?.startsWith(prefix))),
+    );
+  }
+
   /** The same node with no other flags, not even for its ports. A managed node remembers those. */
   withOnly(...flags: readonly string[]): NodeProcess {
     const node = new NodeProcess(this.home, this.ports, flags);

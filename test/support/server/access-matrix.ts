@@ -56,6 +56,7 @@ const clusterChanges = [
   ['remove member', [clusterService.removeMember, member]],
   ['transfer leadership', [clusterService.transferLeadership, {}]],
   ['step down', [clusterService.stepDown, {}]],
+  ['dismiss backups', [clusterService.dismissBackups, {}]],
   ['save snapshot', [clusterService.saveSnapshot, {}]],
   ['compact', [clusterService.compact, {}]],
   ['reload', [clusterService.reload, {}]],

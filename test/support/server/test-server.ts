@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
+import { CoverageRecorder, dismissBackupsRpc } from '../../../src/node/backup/coverage-recorder.ts';
 import type { MemoryPool } from '../../../src/node/memory/pool.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
@@ -150,7 +151,7 @@ export class TestServer {
     const { node, membership, administration, inspection, journal, statistics, readiness } = this;
     const operators = {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
-      alarms: this.alarms,
+      ...{ alarms: this.alarms, coverage: { current: undefined } },
     };
     const writer = new AccessWriter(node, this.users);
     const rpcs = [
@@ -165,17 +166,17 @@ export class TestServer {
         leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
       }),
       ...clusterRpcs({
-        ...{
-          ...operators,
-          tls: () => ({ certificateExpiryMs: 42 }),
-          revocations: () => undefined,
-          usage: () => readUsage({ node, memory: this.memory, store }),
-          ownElectionTimeoutMs: 1000,
-        },
+        ...operators,
+        tls: () => ({ certificateExpiryMs: 42 }),
+        revocations: () => undefined,
+        usage: () => readUsage({ node, memory: this.memory, store }),
+        ownElectionTimeoutMs: 1000,
         authorization: this.#access,
         gossip: this.gossip,
         auditFailure: () => undefined,
+        auditedPrefixes: () => undefined,
       }),
+      dismissBackupsRpc(new CoverageRecorder(node, { knownMembers: [] }, writer)),
       ...observationRpcs({ ...operators, authorization: this.users }),
       ...administrationRpcs(this.administration),
       ...rotationRpcs(

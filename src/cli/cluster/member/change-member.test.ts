@@ -109,6 +109,20 @@ describe('member remove', () => {
     expect(cluster.server.calls).toEqual(['status', 'status', 'removeMember']);
   });
 
+  it.each([
+    ['-y', [], 'backup-dir, backup-command, so scheduled backups stop without it'],
+    ['--dry-run', ['backup-dir'], 'backup-command'],
+    ['-y', ['backup-dir', 'backup-command'], undefined],
+  ])('%s names the backup settings that members with %j lack', async (flag, settings, lost) => {
+    const members = [
+      { id: 'n1', settings },
+      { id: 'n3', settings: ['backup-dir', 'backup-command'] },
+    ];
+    cluster.server.status = { ...cluster.server.status, backupCoverage: { members } };
+    const { stderr } = await mokv(`member remove n3 ${flag}`);
+    expect(stderr.split('\n')[0]).toBe(lost ? `mokv: only n3 has ${lost}` : '');
+  });
+
   it('checks that the member exists before prompting', async () => {
     expect(await mokv('member remove n9', { typed: 'y\n' })).toEqual({
       exit: 3,

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { mokv } from '../../../api/gen/messages.js';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
@@ -11,6 +12,7 @@ import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
 import { printNote, printResult, printWarning, writeRaw } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
+import { warnOfLostSettings } from '../backup-settings.ts';
 import { previewAddition, previewRemoval, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
@@ -80,20 +82,25 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
   if (!options.dryRun) requireConfirmable(run, 'removing a member');
   if (!options.yes || options.dryRun) {
     const preview = await previewRemoval(run, id, 'removing');
+    await warnOfLostSettings(run, preview.status, id);
     if (options.dryRun) return printPreview(run, preview, { id });
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  await withClient(run, ({ cluster }, call) => removeAndWarn(run, cluster, id, call));
+  const before = await withClient(run, ({ cluster }, call) =>
+    removeAndWarn(run, cluster, id, call),
+  );
+  if (options.yes) await warnOfLostSettings(run, before, id);
   await printResult(run, { text: 'OK', record: { id } });
 }
 
+/** Resolves with a status from before the removal, if a node responded in time. */
 async function removeAndWarn(
   run: Run,
   cluster: ClusterClient,
   id: string,
   call: CallLimits,
-): Promise<void> {
+): Promise<mokv.v1.StatusResponse | undefined> {
   const quick = {
     ...call,
     deadline: Date.now() + Math.min(limits.statusMs, (call.deadline - Date.now()) / 4),
@@ -106,6 +113,7 @@ async function removeAndWarn(
   await cluster.removeMember(id, call);
   // A member that is down cannot be asked, so assume that it is like the others.
   if ((own ?? any)?.managed) await warnOfCaKey(run, id);
+  return any;
 }
 
 export function warnOfCaKey(run: Run, id: string): Promise<void> {
@@ -135,7 +143,8 @@ export async function replaceMember(
   }
   await withClient(run, async (client, call) => {
     await addWithProgress(run, client.cluster, { id, addr, nonVoter: false }, call);
-    await removeAndWarn(run, client.cluster, old, call);
+    const before = await removeAndWarn(run, client.cluster, old, call);
+    await warnOfLostSettings(run, before, old);
   });
   await printResult(run, { text: 'OK', record });
 }

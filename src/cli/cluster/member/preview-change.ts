@@ -44,12 +44,12 @@ export function previewRemoval(run: Run, id: string, verb: RemovalVerb): Promise
     const quorum = quorumRecord(others.length);
     const text = describeRemoval(status, server, verb);
     if (quorum.voters === 0)
-      return { text, ok: false, quorum, healthy, hint: onlyVoterHint(id, status.servers) };
+      return { status, text, ok: false, quorum, healthy, hint: onlyVoterHint(id, status.servers) };
     const ok = quorumOf(others).failureTolerance >= 0;
     const wait =
       ok && healthy < quorum.needed ? ': writes will block until another voter catches up' : '';
     const arithmetic = `${healthy} of them up and caught up, ${quorum.needed} needed${wait}`;
-    return { text: `${text}; ${arithmetic}`, ok, quorum, healthy };
+    return { status, text: `${text}; ${arithmetic}`, ok, quorum, healthy };
   });
 }
 
@@ -72,6 +72,8 @@ export async function printPreview(
 
 /** The projected result of a membership change. */
 interface ChangePreview {
+  /** The leader's status before the change. */
+  readonly status: mokv.v1.StatusResponse;
   /** A one-line summary. */
   readonly text: string;
   /** Whether the remaining reachable voters form a quorum, so the leader would accept the change. */

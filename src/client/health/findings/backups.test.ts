@@ -52,6 +52,27 @@ it('does not assume backups are disabled when all nodes with backup-dir are unre
   });
 });
 
+const stopped = 'backup-stopped: scheduled backups have stopped: no member has backup-dir';
+
+it.each<[string, mokv.v1.IBackupCoverage, (mokv.v1.IBackupStatus | null)[], string[]]>([
+  ['no member has backup-dir', {}, [null], [stopped]],
+  ['only a removed node has backup-dir', {}, [null, aged(1)], [stopped]],
+  ['a member has just restarted with backup-dir', {}, [aged(1)], []],
+  ['the warning was dismissed', { dismissed: true }, [null, aged(99)], []],
+  [
+    'gossip has forgotten the member with backup-dir',
+    { members: [{ id: 'n4' }] },
+    [null],
+    ['backup-late: no node with backup-dir is responding: n4'],
+  ],
+])('assesses a cluster that had backups when %s', (_, backupCoverage, backups, expected) => {
+  const removed = { name: 'n3', status: 'failed', tags: { backup: '0,0,0' } };
+  const status = new mokv.v1.StatusResponse({ backupCoverage, servers: [{ id: 'n1' }] });
+  const { findings } = assess({ ...viewOf(backups, [removed]), status });
+  const found = findings.filter(({ check }) => check === 'backup');
+  expect(found.map(({ code, what }) => `${code}: ${what}`)).toEqual(expected);
+});
+
 it('does not mark the cluster unhealthy', () => {
   const { findings, problems } = assess(viewOf([{ failure }], []));
   expect(findings.map(({ code }) => code)).toContain('backup-failed');

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatAge } from '../../../shared/text/quantity.ts';
-import type { ClusterView } from '../cluster-view.ts';
+import { type ClusterView, memberStatuses } from '../cluster-view.ts';
 import { type Findings, idsOf } from '../finding.ts';
 
 const limits = {
@@ -28,6 +28,17 @@ export function* backupFindings(view: ClusterView): Findings {
   const newest = newestBackup(view);
   if (newest === undefined) return;
   const { state, text, value } = newest;
+  if (haveStopped(view)) {
+    yield {
+      code: 'backup-stopped',
+      severity: 'warning',
+      what: text,
+      evidence: 'this cluster, or the one that it was restored from, had scheduled backups',
+      fix: "restart the members with backup-dir and your other backup settings, or run 'mokv snapshot dismiss' to do without",
+      check: 'backup',
+    };
+    return;
+  }
   const failures = [...view.nodes].flatMap(([id, { backup }]) =>
     backup?.failure ? { id, failure: backup.failure } : [],
   );
@@ -44,15 +55,35 @@ export function* backupFindings(view: ClusterView): Findings {
   };
 }
 
-/** Evaluates the newest backup reported by any node. Returns undefined if no node has backup-dir set. */
-export function newestBackup({ nodes, pool, now }: ClusterView): BackupVerdict | undefined {
+/** Whether the cluster has had scheduled backups, and no member has backup-dir now. */
+function haveStopped(view: ClusterView): boolean {
+  const coverage = view.status.backupCoverage;
+  if (!coverage || coverage.members?.length) return false;
+  // Gossip may not have spread the settings of a member that has just restarted.
+  return memberStatuses(view).every(([, { backup }]) => !backup);
+}
+
+/** Evaluates the newest backup reported by any node. Returns undefined if the cluster expects no backups. */
+export function newestBackup(view: ClusterView): BackupVerdict | undefined {
+  const {
+    status: { backupCoverage: coverage },
+    nodes,
+    pool,
+    now,
+  } = view;
+  if (haveStopped(view)) {
+    const text = 'scheduled backups have stopped: no member has backup-dir';
+    return coverage?.dismissed ? undefined : { state: 'warning', text, value: -1 };
+  }
   const [newest] = [...nodes.values()]
     .flatMap(({ backup }) => backup ?? [])
     .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0));
   if (newest !== undefined) return backupAge(newest, now);
-  const unresponsive = (pool?.members ?? [])
-    .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
-    .map(({ name }) => name);
+  const unresponsive =
+    coverage?.members?.map(({ id }) => id) ??
+    (pool?.members ?? [])
+      .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
+      .map(({ name }) => name);
   if (unresponsive.length === 0) return undefined;
   const text = `no node with backup-dir is responding: ${unresponsive.join(', ')}`;
   return { state: 'warning', text, value: -1 };

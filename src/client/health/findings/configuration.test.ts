@@ -42,3 +42,23 @@ it('reports the TLS nodes on a Node.js version that leaks memory, as a notice', 
     { severity: 'notice', subjects: ['n1'], fix: expect.stringContaining('Node.js 24.24') },
   ]);
 });
+
+it('notes differing audited prefixes, ignoring their order and nodes that do not report them', () => {
+  const audited = [
+    { reads: ['a', 'b'], writes: ['*'] },
+    { reads: ['b', 'a'], writes: ['x', '*'] },
+    { reads: ['a,b'], writes: ['*'] },
+    null,
+  ];
+  const nodes = new Map(
+    audited.map((auditedPrefixes, index) => [
+      `n${index + 1}`,
+      new mokv.v1.StatusResponse({ auditedPrefixes }),
+    ]),
+  );
+  const status = new mokv.v1.StatusResponse({ servers: [...nodes.keys()].map((id) => ({ id })) });
+  const { findings } = assess({ status, nodes, pool: undefined, now: 0 });
+  expect(findings.filter(({ code }) => code === 'audit-prefixes-differ')).toMatchObject([
+    { severity: 'notice', evidence: 'n1, n2: ["a","b"]; n3: ["a,b"]' },
+  ]);
+});

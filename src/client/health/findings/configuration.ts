@@ -10,6 +10,7 @@ export function* configurationFindings(facts: HealthContext): Findings {
   yield* versionFindings(facts);
   yield* runtimeFindings(facts);
   yield* timeoutFindings(facts);
+  yield* auditFindings(facts);
   const { voters, needed } = facts.quorum;
   if (voters % 2 === 1 || voters === 0) return;
   yield {
@@ -83,6 +84,26 @@ function* timeoutFindings(facts: HealthContext): Findings {
     evidence: `${formatGroups(groups)}; ${facts.status.nodeId} uses ${effective}`,
     fix: 'restart the nodes one at a time with the same --election-timeout',
   };
+}
+
+/** Only the node that receives a request audits it, so a member without a prefix leaves a gap in the audit trail. */
+function* auditFindings(facts: HealthContext): Findings {
+  for (const kind of ['reads', 'writes'] as const) {
+    const answers = memberStatuses(facts).flatMap(([id, { auditedPrefixes }]) => {
+      const prefixes = [...new Set(auditedPrefixes?.[kind])].sort();
+      const answer = JSON.stringify(prefixes.includes('*') ? ['*'] : prefixes);
+      return auditedPrefixes ? [[id, answer] as const] : [];
+    });
+    const { groups } = computeAgreement(new Map(answers));
+    if (groups.length < 2) continue;
+    yield {
+      code: 'audit-prefixes-differ',
+      severity: 'notice',
+      what: `the members audit ${kind} of different prefixes, so some are not recorded`,
+      evidence: formatGroups(groups),
+      fix: `restart the nodes one at a time with the same --audit-${kind}`,
+    };
+  }
 }
 
 /**

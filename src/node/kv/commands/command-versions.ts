@@ -51,7 +51,7 @@ export function findUnsupportedFeature(version: number, command: Part): string |
 
 function changesSharedState(part: Part): boolean {
   if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
-  return part.trust?.rotation?.abandoned !== undefined;
+  return part.trust?.rotation?.abandoned !== undefined || part.trust?.backups !== undefined;
 }
 
 function changesTrust(part: Part): boolean {

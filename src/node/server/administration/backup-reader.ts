@@ -219,7 +219,9 @@ export function accessToRestore(
   version: number,
 ): RestoredAccess {
   if (version >= clusterVersions.trust) {
-    const trust = inheritTrust({ ...backup, trust: withoutMembership(backup.trust) }, withUsers);
+    const saved = withoutMembership(backup.trust);
+    const backups = version >= clusterVersions.sharedState ? saved.backups : undefined;
+    const trust = inheritTrust({ ...backup, trust: { ...saved, backups } }, withUsers);
     return {
       ...(withUsers && { subjects: subjectsToRestore(backup.subjects) }),
       ...(trust && { trust }),

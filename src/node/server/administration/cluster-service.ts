@@ -41,6 +41,11 @@ export interface ClusterServiceOptions {
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
   /** Why audit logging is failing; undefined if it is healthy. */
   readonly auditFailure: () => string | undefined;
+  /** The node's audited prefixes, or undefined if the user may not see them. */
+  readonly auditedPrefixes: (
+    user: string,
+  ) => Record<'reads' | 'writes', readonly string[]> | undefined;
+  readonly coverage: { readonly current: mokv.v1.IBackupCoverage | undefined };
   /** The node's scheduled backups. Undefined unless backup-dir is set. */
   readonly backups?: { status(): mokv.v1.IBackupStatus } | undefined;
 }
@@ -182,6 +187,7 @@ function statusResponse(
   const { node, readiness, statistics } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const state = readiness.state();
+  const audited = options.auditedPrefixes(user);
   return {
     nodeId: node.id,
     version,
@@ -238,6 +244,8 @@ function statusResponse(
     accessRules: accessRulesFor(options, user),
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,
+    backupCoverage: options.coverage.current ?? null,
+    auditedPrefixes: audited ? { reads: [...audited.reads], writes: [...audited.writes] } : null,
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
 }
