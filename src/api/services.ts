@@ -101,6 +101,11 @@ export const accessService = {
     mokv.v1.SetPolicyRequest,
     mokv.v1.SetPolicyResponse,
   ),
+  commitPolicy: method(
+    '/mokv.v1.Access/CommitPolicy',
+    mokv.v1.CommitPolicyRequest,
+    mokv.v1.SetPolicyResponse,
+  ),
   getRotation: method(
     '/mokv.v1.Access/GetRotation',
     mokv.v1.GetRotationRequest,

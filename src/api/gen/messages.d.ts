@@ -4466,6 +4466,9 @@ export namespace mokv {
 
             /** StatusResponse caKeyWarning */
             caKeyWarning?: (string|null);
+
+            /** StatusResponse sharedState */
+            sharedState?: (mokv.v1.ISharedState|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4639,6 +4642,9 @@ export namespace mokv {
             /** StatusResponse caKeyWarning. */
             public caKeyWarning: string;
 
+            /** StatusResponse sharedState. */
+            public sharedState?: (mokv.v1.ISharedState|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4663,6 +4669,111 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a SharedState. */
+        interface ISharedState {
+
+            /** SharedState policy */
+            policy?: (mokv.v1.SharedState.ICopy|null);
+
+            /** SharedState gossipKeys */
+            gossipKeys?: (mokv.v1.SharedState.ICopy|null);
+        }
+
+        /** Represents a SharedState. */
+        class SharedState implements ISharedState {
+
+            /**
+             * Constructs a new SharedState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISharedState);
+
+            /** SharedState policy. */
+            public policy?: (mokv.v1.SharedState.ICopy|null);
+
+            /** SharedState gossipKeys. */
+            public gossipKeys?: (mokv.v1.SharedState.ICopy|null);
+
+            /**
+             * Creates a new SharedState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SharedState instance
+             */
+            public static create(properties?: mokv.v1.ISharedState): mokv.v1.SharedState;
+
+            /**
+             * Encodes the specified SharedState message. Does not implicitly {@link mokv.v1.SharedState.verify|verify} messages.
+             * @param message SharedState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISharedState, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SharedState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SharedState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState;
+        }
+
+        namespace SharedState {
+
+            /** Properties of a Copy. */
+            interface ICopy {
+
+                /** Copy state */
+                state?: (string|null);
+
+                /** Copy version */
+                version?: (number|null);
+            }
+
+            /** Represents a Copy. */
+            class Copy implements ICopy {
+
+                /**
+                 * Constructs a new Copy.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.SharedState.ICopy);
+
+                /** Copy state. */
+                public state: string;
+
+                /** Copy version. */
+                public version: number;
+
+                /**
+                 * Creates a new Copy instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Copy instance
+                 */
+                public static create(properties?: mokv.v1.SharedState.ICopy): mokv.v1.SharedState.Copy;
+
+                /**
+                 * Encodes the specified Copy message. Does not implicitly {@link mokv.v1.SharedState.Copy.verify|verify} messages.
+                 * @param message Copy message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.SharedState.ICopy, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Copy message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Copy
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState.Copy;
+            }
         }
 
         /** Properties of a GossipKeys. */
@@ -8603,6 +8714,9 @@ export namespace mokv {
 
             /** GetPolicyResponse refusal */
             refusal?: (string|null);
+
+            /** GetPolicyResponse version */
+            version?: (number|null);
         }
 
         /** Represents a GetPolicyResponse. */
@@ -8628,6 +8742,9 @@ export namespace mokv {
 
             /** GetPolicyResponse refusal. */
             public refusal: string;
+
+            /** GetPolicyResponse version. */
+            public version?: (number|null);
 
             /**
              * Creates a new GetPolicyResponse instance using the specified properties.
@@ -8716,6 +8833,57 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyRequest;
+        }
+
+        /** Properties of a CommitPolicyRequest. */
+        interface ICommitPolicyRequest {
+
+            /** CommitPolicyRequest policy */
+            policy?: (string|null);
+
+            /** CommitPolicyRequest model */
+            model?: (string|null);
+        }
+
+        /** Represents a CommitPolicyRequest. */
+        class CommitPolicyRequest implements ICommitPolicyRequest {
+
+            /**
+             * Constructs a new CommitPolicyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICommitPolicyRequest);
+
+            /** CommitPolicyRequest policy. */
+            public policy: string;
+
+            /** CommitPolicyRequest model. */
+            public model?: (string|null);
+
+            /**
+             * Creates a new CommitPolicyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CommitPolicyRequest instance
+             */
+            public static create(properties?: mokv.v1.ICommitPolicyRequest): mokv.v1.CommitPolicyRequest;
+
+            /**
+             * Encodes the specified CommitPolicyRequest message. Does not implicitly {@link mokv.v1.CommitPolicyRequest.verify|verify} messages.
+             * @param message CommitPolicyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICommitPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CommitPolicyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CommitPolicyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitPolicyRequest;
         }
 
         /** Properties of a SetPolicyResponse. */
@@ -11063,6 +11231,12 @@ export namespace mokv {
 
             /** KeysResponse answers */
             answers?: (mokv.v1.IKeyAnswer[]|null);
+
+            /** KeysResponse shared */
+            shared?: (boolean|null);
+
+            /** KeysResponse commitFailure */
+            commitFailure?: (string|null);
         }
 
         /** Represents a KeysResponse. */
@@ -11076,6 +11250,12 @@ export namespace mokv {
 
             /** KeysResponse answers. */
             public answers: mokv.v1.IKeyAnswer[];
+
+            /** KeysResponse shared. */
+            public shared: boolean;
+
+            /** KeysResponse commitFailure. */
+            public commitFailure: string;
 
             /**
              * Creates a new KeysResponse instance using the specified properties.
@@ -11828,6 +12008,9 @@ export namespace mokv {
 
             /** RedeemInvitationResponse auditWrites */
             auditWrites?: (string[]|null);
+
+            /** RedeemInvitationResponse installed */
+            installed?: (Uint8Array|null);
         }
 
         /** Represents a RedeemInvitationResponse. */
@@ -11871,6 +12054,9 @@ export namespace mokv {
 
             /** RedeemInvitationResponse auditWrites. */
             public auditWrites: string[];
+
+            /** RedeemInvitationResponse installed. */
+            public installed: Uint8Array;
 
             /**
              * Creates a new RedeemInvitationResponse instance using the specified properties.
@@ -14904,6 +15090,12 @@ export namespace mokv {
             /** StoredTrust rotation */
             rotation?: (mokv.v1.StoredTrust.IRotation|null);
 
+            /** StoredTrust policy */
+            policy?: (mokv.v1.StoredTrust.IPolicy|null);
+
+            /** StoredTrust gossipKeys */
+            gossipKeys?: (mokv.v1.StoredTrust.IGossipKeys|null);
+
             /** StoredTrust backups */
             backups?: (mokv.v1.StoredTrust.IBackups|null);
         }
@@ -14944,6 +15136,12 @@ export namespace mokv {
             /** StoredTrust rotation. */
             public rotation?: (mokv.v1.StoredTrust.IRotation|null);
 
+            /** StoredTrust policy. */
+            public policy?: (mokv.v1.StoredTrust.IPolicy|null);
+
+            /** StoredTrust gossipKeys. */
+            public gossipKeys?: (mokv.v1.StoredTrust.IGossipKeys|null);
+
             /** StoredTrust backups. */
             public backups?: (mokv.v1.StoredTrust.IBackups|null);
 
@@ -14974,6 +15172,126 @@ export namespace mokv {
         }
 
         namespace StoredTrust {
+
+            /** Properties of a Policy. */
+            interface IPolicy {
+
+                /** Policy version */
+                version?: (number|null);
+
+                /** Policy digest */
+                digest?: (string|null);
+
+                /** Policy policy */
+                policy?: (string|null);
+
+                /** Policy model */
+                model?: (string|null);
+
+                /** Policy author */
+                author?: (string|null);
+            }
+
+            /** Represents a Policy. */
+            class Policy implements IPolicy {
+
+                /**
+                 * Constructs a new Policy.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IPolicy);
+
+                /** Policy version. */
+                public version: number;
+
+                /** Policy digest. */
+                public digest: string;
+
+                /** Policy policy. */
+                public policy: string;
+
+                /** Policy model. */
+                public model: string;
+
+                /** Policy author. */
+                public author: string;
+
+                /**
+                 * Creates a new Policy instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Policy instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IPolicy): mokv.v1.StoredTrust.Policy;
+
+                /**
+                 * Encodes the specified Policy message. Does not implicitly {@link mokv.v1.StoredTrust.Policy.verify|verify} messages.
+                 * @param message Policy message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IPolicy, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Policy message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Policy
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Policy;
+            }
+
+            /** Properties of a GossipKeys. */
+            interface IGossipKeys {
+
+                /** GossipKeys version */
+                version?: (number|null);
+
+                /** GossipKeys fingerprints */
+                fingerprints?: (string[]|null);
+            }
+
+            /** Represents a GossipKeys. */
+            class GossipKeys implements IGossipKeys {
+
+                /**
+                 * Constructs a new GossipKeys.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: mokv.v1.StoredTrust.IGossipKeys);
+
+                /** GossipKeys version. */
+                public version: number;
+
+                /** GossipKeys fingerprints. */
+                public fingerprints: string[];
+
+                /**
+                 * Creates a new GossipKeys instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns GossipKeys instance
+                 */
+                public static create(properties?: mokv.v1.StoredTrust.IGossipKeys): mokv.v1.StoredTrust.GossipKeys;
+
+                /**
+                 * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.StoredTrust.GossipKeys.verify|verify} messages.
+                 * @param message GossipKeys message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: mokv.v1.StoredTrust.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a GossipKeys message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns GossipKeys
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.GossipKeys;
+            }
 
             /** Properties of a Backups. */
             interface IBackups {
@@ -15808,6 +16126,204 @@ export namespace mokv {
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedAnswer.Trailer;
             }
+        }
+
+        /** Properties of a CommitKeysRequest. */
+        interface ICommitKeysRequest {
+
+            /** CommitKeysRequest baseVersion */
+            baseVersion?: (number|null);
+
+            /** CommitKeysRequest fingerprints */
+            fingerprints?: (string[]|null);
+        }
+
+        /** Represents a CommitKeysRequest. */
+        class CommitKeysRequest implements ICommitKeysRequest {
+
+            /**
+             * Constructs a new CommitKeysRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICommitKeysRequest);
+
+            /** CommitKeysRequest baseVersion. */
+            public baseVersion: number;
+
+            /** CommitKeysRequest fingerprints. */
+            public fingerprints: string[];
+
+            /**
+             * Creates a new CommitKeysRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CommitKeysRequest instance
+             */
+            public static create(properties?: mokv.v1.ICommitKeysRequest): mokv.v1.CommitKeysRequest;
+
+            /**
+             * Encodes the specified CommitKeysRequest message. Does not implicitly {@link mokv.v1.CommitKeysRequest.verify|verify} messages.
+             * @param message CommitKeysRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICommitKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CommitKeysRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CommitKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysRequest;
+        }
+
+        /** Properties of a CommitKeysResponse. */
+        interface ICommitKeysResponse {
+        }
+
+        /** Represents a CommitKeysResponse. */
+        class CommitKeysResponse implements ICommitKeysResponse {
+
+            /**
+             * Constructs a new CommitKeysResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICommitKeysResponse);
+
+            /**
+             * Creates a new CommitKeysResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CommitKeysResponse instance
+             */
+            public static create(properties?: mokv.v1.ICommitKeysResponse): mokv.v1.CommitKeysResponse;
+
+            /**
+             * Encodes the specified CommitKeysResponse message. Does not implicitly {@link mokv.v1.CommitKeysResponse.verify|verify} messages.
+             * @param message CommitKeysResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICommitKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CommitKeysResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CommitKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysResponse;
+        }
+
+        /** Properties of a FetchKeysRequest. */
+        interface IFetchKeysRequest {
+
+            /** FetchKeysRequest member */
+            member?: (string|null);
+
+            /** FetchKeysRequest fingerprints */
+            fingerprints?: (string[]|null);
+
+            /** FetchKeysRequest signature */
+            signature?: (Uint8Array|null);
+
+            /** FetchKeysRequest installedVersion */
+            installedVersion?: (number|null);
+        }
+
+        /** Represents a FetchKeysRequest. */
+        class FetchKeysRequest implements IFetchKeysRequest {
+
+            /**
+             * Constructs a new FetchKeysRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IFetchKeysRequest);
+
+            /** FetchKeysRequest member. */
+            public member: string;
+
+            /** FetchKeysRequest fingerprints. */
+            public fingerprints: string[];
+
+            /** FetchKeysRequest signature. */
+            public signature: Uint8Array;
+
+            /** FetchKeysRequest installedVersion. */
+            public installedVersion: number;
+
+            /**
+             * Creates a new FetchKeysRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FetchKeysRequest instance
+             */
+            public static create(properties?: mokv.v1.IFetchKeysRequest): mokv.v1.FetchKeysRequest;
+
+            /**
+             * Encodes the specified FetchKeysRequest message. Does not implicitly {@link mokv.v1.FetchKeysRequest.verify|verify} messages.
+             * @param message FetchKeysRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IFetchKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FetchKeysRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns FetchKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysRequest;
+        }
+
+        /** Properties of a FetchKeysResponse. */
+        interface IFetchKeysResponse {
+
+            /** FetchKeysResponse keys */
+            keys?: (Uint8Array[]|null);
+        }
+
+        /** Represents a FetchKeysResponse. */
+        class FetchKeysResponse implements IFetchKeysResponse {
+
+            /**
+             * Constructs a new FetchKeysResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IFetchKeysResponse);
+
+            /** FetchKeysResponse keys. */
+            public keys: Uint8Array[];
+
+            /**
+             * Creates a new FetchKeysResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FetchKeysResponse instance
+             */
+            public static create(properties?: mokv.v1.IFetchKeysResponse): mokv.v1.FetchKeysResponse;
+
+            /**
+             * Encodes the specified FetchKeysResponse message. Does not implicitly {@link mokv.v1.FetchKeysResponse.verify|verify} messages.
+             * @param message FetchKeysResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IFetchKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FetchKeysResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns FetchKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysResponse;
         }
     }
 }

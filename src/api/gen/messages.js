@@ -11494,6 +11494,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IBackupCoverage|null} [backupCoverage] StatusResponse backupCoverage
              * @property {mokv.v1.IAuditedPrefixes|null} [auditedPrefixes] StatusResponse auditedPrefixes
              * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
+             * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
              */
 
             /**
@@ -11948,6 +11949,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.caKeyWarning = "";
 
+            /**
+             * StatusResponse sharedState.
+             * @member {mokv.v1.ISharedState|null|undefined} sharedState
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.sharedState = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12134,6 +12143,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 55, wireType 2 =*/442).string(message.uncoveredHost);
                 if (message.nodeVersion != null && Object.hasOwnProperty.call(message, "nodeVersion"))
                     writer.uint32(/* id 56, wireType 2 =*/450).string(message.nodeVersion);
+                if (message.sharedState != null && Object.hasOwnProperty.call(message, "sharedState"))
+                    $root.mokv.v1.SharedState.encode(message.sharedState, writer.uint32(/* id 57, wireType 2 =*/458).fork(), q + 1).ldelim();
                 if (message.backupCoverage != null && Object.hasOwnProperty.call(message, "backupCoverage"))
                     $root.mokv.v1.BackupCoverage.encode(message.backupCoverage, writer.uint32(/* id 58, wireType 2 =*/466).fork(), q + 1).ldelim();
                 if (message.auditedPrefixes != null && Object.hasOwnProperty.call(message, "auditedPrefixes"))
@@ -12403,6 +12414,10 @@ export const mokv = $root.mokv = (() => {
                             message.caKeyWarning = reader.string();
                             break;
                         }
+                    case 57: {
+                            message.sharedState = $root.mokv.v1.SharedState.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12417,6 +12432,274 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.SharedState = (function() {
+
+            /**
+             * Properties of a SharedState.
+             * @memberof mokv.v1
+             * @interface ISharedState
+             * @property {mokv.v1.SharedState.ICopy|null} [policy] SharedState policy
+             * @property {mokv.v1.SharedState.ICopy|null} [gossipKeys] SharedState gossipKeys
+             */
+
+            /**
+             * Constructs a new SharedState.
+             * @memberof mokv.v1
+             * @classdesc Represents a SharedState.
+             * @implements ISharedState
+             * @constructor
+             * @param {mokv.v1.ISharedState=} [properties] Properties to set
+             */
+            function SharedState(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SharedState policy.
+             * @member {mokv.v1.SharedState.ICopy|null|undefined} policy
+             * @memberof mokv.v1.SharedState
+             * @instance
+             */
+            SharedState.prototype.policy = null;
+
+            /**
+             * SharedState gossipKeys.
+             * @member {mokv.v1.SharedState.ICopy|null|undefined} gossipKeys
+             * @memberof mokv.v1.SharedState
+             * @instance
+             */
+            SharedState.prototype.gossipKeys = null;
+
+            /**
+             * Creates a new SharedState instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SharedState
+             * @static
+             * @param {mokv.v1.ISharedState=} [properties] Properties to set
+             * @returns {mokv.v1.SharedState} SharedState instance
+             */
+            SharedState.create = function create(properties) {
+                return new SharedState(properties);
+            };
+
+            /**
+             * Encodes the specified SharedState message. Does not implicitly {@link mokv.v1.SharedState.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SharedState
+             * @static
+             * @param {mokv.v1.ISharedState} message SharedState message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SharedState.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.policy != null && Object.hasOwnProperty.call(message, "policy"))
+                    $root.mokv.v1.SharedState.Copy.encode(message.policy, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.gossipKeys != null && Object.hasOwnProperty.call(message, "gossipKeys"))
+                    $root.mokv.v1.SharedState.Copy.encode(message.gossipKeys, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a SharedState message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SharedState
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SharedState} SharedState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SharedState.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SharedState();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.policy = $root.mokv.v1.SharedState.Copy.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.gossipKeys = $root.mokv.v1.SharedState.Copy.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            SharedState.Copy = (function() {
+
+                /**
+                 * Properties of a Copy.
+                 * @memberof mokv.v1.SharedState
+                 * @interface ICopy
+                 * @property {string|null} [state] Copy state
+                 * @property {number|null} [version] Copy version
+                 */
+
+                /**
+                 * Constructs a new Copy.
+                 * @memberof mokv.v1.SharedState
+                 * @classdesc Represents a Copy.
+                 * @implements ICopy
+                 * @constructor
+                 * @param {mokv.v1.SharedState.ICopy=} [properties] Properties to set
+                 */
+                function Copy(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Copy state.
+                 * @member {string} state
+                 * @memberof mokv.v1.SharedState.Copy
+                 * @instance
+                 */
+                Copy.prototype.state = "";
+
+                /**
+                 * Copy version.
+                 * @member {number} version
+                 * @memberof mokv.v1.SharedState.Copy
+                 * @instance
+                 */
+                Copy.prototype.version = 0;
+
+                /**
+                 * Creates a new Copy instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.SharedState.Copy
+                 * @static
+                 * @param {mokv.v1.SharedState.ICopy=} [properties] Properties to set
+                 * @returns {mokv.v1.SharedState.Copy} Copy instance
+                 */
+                Copy.create = function create(properties) {
+                    return new Copy(properties);
+                };
+
+                /**
+                 * Encodes the specified Copy message. Does not implicitly {@link mokv.v1.SharedState.Copy.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.SharedState.Copy
+                 * @static
+                 * @param {mokv.v1.SharedState.ICopy} message Copy message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Copy.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.state != null && Object.hasOwnProperty.call(message, "state"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.state);
+                    if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.version);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Copy message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.SharedState.Copy
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.SharedState.Copy} Copy
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Copy.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.SharedState.Copy();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.state = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.version = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Copy;
+            })();
+
+            return SharedState;
         })();
 
         v1.GossipKeys = (function() {
@@ -22919,6 +23202,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [digest] GetPolicyResponse digest
              * @property {string|null} [file] GetPolicyResponse file
              * @property {string|null} [refusal] GetPolicyResponse refusal
+             * @property {number|null} [version] GetPolicyResponse version
              */
 
             /**
@@ -22977,6 +23261,23 @@ export const mokv = $root.mokv = (() => {
             GetPolicyResponse.prototype.refusal = "";
 
             /**
+             * GetPolicyResponse version.
+             * @member {number|null|undefined} version
+             * @memberof mokv.v1.GetPolicyResponse
+             * @instance
+             */
+            GetPolicyResponse.prototype.version = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(GetPolicyResponse.prototype, "_version", {
+                get: $util.oneOfGetter($oneOfFields = ["version"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new GetPolicyResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.GetPolicyResponse
@@ -23014,6 +23315,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.file);
                 if (message.refusal != null && Object.hasOwnProperty.call(message, "refusal"))
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.refusal);
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.version);
                 return writer;
             };
 
@@ -23069,6 +23372,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 5: {
                             message.refusal = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.version = reader.uint64();
                             break;
                         }
                     default:
@@ -23258,6 +23565,149 @@ export const mokv = $root.mokv = (() => {
             };
 
             return SetPolicyRequest;
+        })();
+
+        v1.CommitPolicyRequest = (function() {
+
+            /**
+             * Properties of a CommitPolicyRequest.
+             * @memberof mokv.v1
+             * @interface ICommitPolicyRequest
+             * @property {string|null} [policy] CommitPolicyRequest policy
+             * @property {string|null} [model] CommitPolicyRequest model
+             */
+
+            /**
+             * Constructs a new CommitPolicyRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a CommitPolicyRequest.
+             * @implements ICommitPolicyRequest
+             * @constructor
+             * @param {mokv.v1.ICommitPolicyRequest=} [properties] Properties to set
+             */
+            function CommitPolicyRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CommitPolicyRequest policy.
+             * @member {string} policy
+             * @memberof mokv.v1.CommitPolicyRequest
+             * @instance
+             */
+            CommitPolicyRequest.prototype.policy = "";
+
+            /**
+             * CommitPolicyRequest model.
+             * @member {string|null|undefined} model
+             * @memberof mokv.v1.CommitPolicyRequest
+             * @instance
+             */
+            CommitPolicyRequest.prototype.model = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(CommitPolicyRequest.prototype, "_model", {
+                get: $util.oneOfGetter($oneOfFields = ["model"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new CommitPolicyRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CommitPolicyRequest
+             * @static
+             * @param {mokv.v1.ICommitPolicyRequest=} [properties] Properties to set
+             * @returns {mokv.v1.CommitPolicyRequest} CommitPolicyRequest instance
+             */
+            CommitPolicyRequest.create = function create(properties) {
+                return new CommitPolicyRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CommitPolicyRequest message. Does not implicitly {@link mokv.v1.CommitPolicyRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CommitPolicyRequest
+             * @static
+             * @param {mokv.v1.ICommitPolicyRequest} message CommitPolicyRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CommitPolicyRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.policy != null && Object.hasOwnProperty.call(message, "policy"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.policy);
+                if (message.model != null && Object.hasOwnProperty.call(message, "model"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.model);
+                return writer;
+            };
+
+            /**
+             * Decodes a CommitPolicyRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CommitPolicyRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CommitPolicyRequest} CommitPolicyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CommitPolicyRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CommitPolicyRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.policy = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.model = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CommitPolicyRequest;
         })();
 
         v1.SetPolicyResponse = (function() {
@@ -29532,6 +29982,8 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IKeysResponse
              * @property {Array.<mokv.v1.IKeyAnswer>|null} [answers] KeysResponse answers
+             * @property {boolean|null} [shared] KeysResponse shared
+             * @property {string|null} [commitFailure] KeysResponse commitFailure
              */
 
             /**
@@ -29557,6 +30009,22 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             KeysResponse.prototype.answers = $util.emptyArray;
+
+            /**
+             * KeysResponse shared.
+             * @member {boolean} shared
+             * @memberof mokv.v1.KeysResponse
+             * @instance
+             */
+            KeysResponse.prototype.shared = false;
+
+            /**
+             * KeysResponse commitFailure.
+             * @member {string} commitFailure
+             * @memberof mokv.v1.KeysResponse
+             * @instance
+             */
+            KeysResponse.prototype.commitFailure = "";
 
             /**
              * Creates a new KeysResponse instance using the specified properties.
@@ -29589,6 +30057,10 @@ export const mokv = $root.mokv = (() => {
                 if (message.answers != null && message.answers.length)
                     for (let i = 0; i < message.answers.length; ++i)
                         $root.mokv.v1.KeyAnswer.encode(message.answers[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.shared != null && Object.hasOwnProperty.call(message, "shared"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.shared);
+                if (message.commitFailure != null && Object.hasOwnProperty.call(message, "commitFailure"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.commitFailure);
                 return writer;
             };
 
@@ -29630,6 +30102,14 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.answers && message.answers.length))
                                 message.answers = [];
                             message.answers.push($root.mokv.v1.KeyAnswer.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.shared = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            message.commitFailure = reader.string();
                             break;
                         }
                     default:
@@ -31492,6 +31972,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [isMember] RedeemInvitationResponse isMember
              * @property {Array.<string>|null} [auditReads] RedeemInvitationResponse auditReads
              * @property {Array.<string>|null} [auditWrites] RedeemInvitationResponse auditWrites
+             * @property {Uint8Array|null} [installed] RedeemInvitationResponse installed
              */
 
             /**
@@ -31602,6 +32083,14 @@ export const mokv = $root.mokv = (() => {
             RedeemInvitationResponse.prototype.auditWrites = $util.emptyArray;
 
             /**
+             * RedeemInvitationResponse installed.
+             * @member {Uint8Array} installed
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.installed = $util.newBuffer([]);
+
+            /**
              * Creates a new RedeemInvitationResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RedeemInvitationResponse
@@ -31655,6 +32144,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.auditWrites != null && message.auditWrites.length)
                     for (let i = 0; i < message.auditWrites.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.auditWrites[i]);
+                if (message.installed != null && Object.hasOwnProperty.call(message, "installed"))
+                    writer.uint32(/* id 16, wireType 2 =*/130).bytes(message.installed);
                 return writer;
             };
 
@@ -31767,6 +32258,10 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.auditWrites && message.auditWrites.length))
                                 message.auditWrites = [];
                             message.auditWrites.push(reader.string());
+                            break;
+                        }
+                    case 16: {
+                            message.installed = reader.bytes();
                             break;
                         }
                     default:
@@ -39626,6 +40121,8 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<string>|null} [removeInvitations] StoredTrust removeInvitations
              * @property {Array.<string>|null} [removePendingVoters] StoredTrust removePendingVoters
              * @property {mokv.v1.StoredTrust.IRotation|null} [rotation] StoredTrust rotation
+             * @property {mokv.v1.StoredTrust.IPolicy|null} [policy] StoredTrust policy
+             * @property {mokv.v1.StoredTrust.IGossipKeys|null} [gossipKeys] StoredTrust gossipKeys
              * @property {mokv.v1.StoredTrust.IBackups|null} [backups] StoredTrust backups
              */
 
@@ -39724,6 +40221,22 @@ export const mokv = $root.mokv = (() => {
             StoredTrust.prototype.rotation = null;
 
             /**
+             * StoredTrust policy.
+             * @member {mokv.v1.StoredTrust.IPolicy|null|undefined} policy
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.policy = null;
+
+            /**
+             * StoredTrust gossipKeys.
+             * @member {mokv.v1.StoredTrust.IGossipKeys|null|undefined} gossipKeys
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.gossipKeys = null;
+
+            /**
              * StoredTrust backups.
              * @member {mokv.v1.StoredTrust.IBackups|null|undefined} backups
              * @memberof mokv.v1.StoredTrust
@@ -39793,6 +40306,10 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.removePendingVoters[i]);
                 if (message.rotation != null && Object.hasOwnProperty.call(message, "rotation"))
                     $root.mokv.v1.StoredTrust.Rotation.encode(message.rotation, writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                if (message.policy != null && Object.hasOwnProperty.call(message, "policy"))
+                    $root.mokv.v1.StoredTrust.Policy.encode(message.policy, writer.uint32(/* id 10, wireType 2 =*/82).fork(), q + 1).ldelim();
+                if (message.gossipKeys != null && Object.hasOwnProperty.call(message, "gossipKeys"))
+                    $root.mokv.v1.StoredTrust.GossipKeys.encode(message.gossipKeys, writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
                 if (message.backups != null && Object.hasOwnProperty.call(message, "backups"))
                     $root.mokv.v1.StoredTrust.Backups.encode(message.backups, writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 return writer;
@@ -39882,6 +40399,14 @@ export const mokv = $root.mokv = (() => {
                             message.rotation = $root.mokv.v1.StoredTrust.Rotation.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 10: {
+                            message.policy = $root.mokv.v1.StoredTrust.Policy.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 11: {
+                            message.gossipKeys = $root.mokv.v1.StoredTrust.GossipKeys.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     case 12: {
                             message.backups = $root.mokv.v1.StoredTrust.Backups.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
@@ -39898,6 +40423,323 @@ export const mokv = $root.mokv = (() => {
                 }
                 return message;
             };
+
+            StoredTrust.Policy = (function() {
+
+                /**
+                 * Properties of a Policy.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IPolicy
+                 * @property {number|null} [version] Policy version
+                 * @property {string|null} [digest] Policy digest
+                 * @property {string|null} [policy] Policy policy
+                 * @property {string|null} [model] Policy model
+                 * @property {string|null} [author] Policy author
+                 */
+
+                /**
+                 * Constructs a new Policy.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a Policy.
+                 * @implements IPolicy
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IPolicy=} [properties] Properties to set
+                 */
+                function Policy(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Policy version.
+                 * @member {number} version
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @instance
+                 */
+                Policy.prototype.version = 0;
+
+                /**
+                 * Policy digest.
+                 * @member {string} digest
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @instance
+                 */
+                Policy.prototype.digest = "";
+
+                /**
+                 * Policy policy.
+                 * @member {string} policy
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @instance
+                 */
+                Policy.prototype.policy = "";
+
+                /**
+                 * Policy model.
+                 * @member {string} model
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @instance
+                 */
+                Policy.prototype.model = "";
+
+                /**
+                 * Policy author.
+                 * @member {string} author
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @instance
+                 */
+                Policy.prototype.author = "";
+
+                /**
+                 * Creates a new Policy instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IPolicy=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.Policy} Policy instance
+                 */
+                Policy.create = function create(properties) {
+                    return new Policy(properties);
+                };
+
+                /**
+                 * Encodes the specified Policy message. Does not implicitly {@link mokv.v1.StoredTrust.Policy.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IPolicy} message Policy message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Policy.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.version);
+                    if (message.digest != null && Object.hasOwnProperty.call(message, "digest"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.digest);
+                    if (message.policy != null && Object.hasOwnProperty.call(message, "policy"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.policy);
+                    if (message.model != null && Object.hasOwnProperty.call(message, "model"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.model);
+                    if (message.author != null && Object.hasOwnProperty.call(message, "author"))
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.author);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Policy message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.Policy
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.Policy} Policy
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Policy.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.Policy();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.version = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                message.digest = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.policy = reader.string();
+                                break;
+                            }
+                        case 4: {
+                                message.model = reader.string();
+                                break;
+                            }
+                        case 5: {
+                                message.author = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Policy;
+            })();
+
+            StoredTrust.GossipKeys = (function() {
+
+                /**
+                 * Properties of a GossipKeys.
+                 * @memberof mokv.v1.StoredTrust
+                 * @interface IGossipKeys
+                 * @property {number|null} [version] GossipKeys version
+                 * @property {Array.<string>|null} [fingerprints] GossipKeys fingerprints
+                 */
+
+                /**
+                 * Constructs a new GossipKeys.
+                 * @memberof mokv.v1.StoredTrust
+                 * @classdesc Represents a GossipKeys.
+                 * @implements IGossipKeys
+                 * @constructor
+                 * @param {mokv.v1.StoredTrust.IGossipKeys=} [properties] Properties to set
+                 */
+                function GossipKeys(properties) {
+                    this.fingerprints = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * GossipKeys version.
+                 * @member {number} version
+                 * @memberof mokv.v1.StoredTrust.GossipKeys
+                 * @instance
+                 */
+                GossipKeys.prototype.version = 0;
+
+                /**
+                 * GossipKeys fingerprints.
+                 * @member {Array.<string>} fingerprints
+                 * @memberof mokv.v1.StoredTrust.GossipKeys
+                 * @instance
+                 */
+                GossipKeys.prototype.fingerprints = $util.emptyArray;
+
+                /**
+                 * Creates a new GossipKeys instance using the specified properties.
+                 * @function create
+                 * @memberof mokv.v1.StoredTrust.GossipKeys
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IGossipKeys=} [properties] Properties to set
+                 * @returns {mokv.v1.StoredTrust.GossipKeys} GossipKeys instance
+                 */
+                GossipKeys.create = function create(properties) {
+                    return new GossipKeys(properties);
+                };
+
+                /**
+                 * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.StoredTrust.GossipKeys.verify|verify} messages.
+                 * @function encode
+                 * @memberof mokv.v1.StoredTrust.GossipKeys
+                 * @static
+                 * @param {mokv.v1.StoredTrust.IGossipKeys} message GossipKeys message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                GossipKeys.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.version);
+                    if (message.fingerprints != null && message.fingerprints.length)
+                        for (let i = 0; i < message.fingerprints.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.fingerprints[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a GossipKeys message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof mokv.v1.StoredTrust.GossipKeys
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {mokv.v1.StoredTrust.GossipKeys} GossipKeys
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                GossipKeys.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.mokv.v1.StoredTrust.GossipKeys();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.version = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.fingerprints && message.fingerprints.length))
+                                    message.fingerprints = [];
+                                message.fingerprints.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return GossipKeys;
+            })();
 
             StoredTrust.Backups = (function() {
 
@@ -42080,6 +42922,539 @@ export const mokv = $root.mokv = (() => {
             })();
 
             return ForwardedAnswer;
+        })();
+
+        v1.CommitKeysRequest = (function() {
+
+            /**
+             * Properties of a CommitKeysRequest.
+             * @memberof mokv.v1
+             * @interface ICommitKeysRequest
+             * @property {number|null} [baseVersion] CommitKeysRequest baseVersion
+             * @property {Array.<string>|null} [fingerprints] CommitKeysRequest fingerprints
+             */
+
+            /**
+             * Constructs a new CommitKeysRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a CommitKeysRequest.
+             * @implements ICommitKeysRequest
+             * @constructor
+             * @param {mokv.v1.ICommitKeysRequest=} [properties] Properties to set
+             */
+            function CommitKeysRequest(properties) {
+                this.fingerprints = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CommitKeysRequest baseVersion.
+             * @member {number} baseVersion
+             * @memberof mokv.v1.CommitKeysRequest
+             * @instance
+             */
+            CommitKeysRequest.prototype.baseVersion = 0;
+
+            /**
+             * CommitKeysRequest fingerprints.
+             * @member {Array.<string>} fingerprints
+             * @memberof mokv.v1.CommitKeysRequest
+             * @instance
+             */
+            CommitKeysRequest.prototype.fingerprints = $util.emptyArray;
+
+            /**
+             * Creates a new CommitKeysRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CommitKeysRequest
+             * @static
+             * @param {mokv.v1.ICommitKeysRequest=} [properties] Properties to set
+             * @returns {mokv.v1.CommitKeysRequest} CommitKeysRequest instance
+             */
+            CommitKeysRequest.create = function create(properties) {
+                return new CommitKeysRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CommitKeysRequest message. Does not implicitly {@link mokv.v1.CommitKeysRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CommitKeysRequest
+             * @static
+             * @param {mokv.v1.ICommitKeysRequest} message CommitKeysRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CommitKeysRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.baseVersion != null && Object.hasOwnProperty.call(message, "baseVersion"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.baseVersion);
+                if (message.fingerprints != null && message.fingerprints.length)
+                    for (let i = 0; i < message.fingerprints.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.fingerprints[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CommitKeysRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CommitKeysRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CommitKeysRequest} CommitKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CommitKeysRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CommitKeysRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.baseVersion = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.fingerprints && message.fingerprints.length))
+                                message.fingerprints = [];
+                            message.fingerprints.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CommitKeysRequest;
+        })();
+
+        v1.CommitKeysResponse = (function() {
+
+            /**
+             * Properties of a CommitKeysResponse.
+             * @memberof mokv.v1
+             * @interface ICommitKeysResponse
+             */
+
+            /**
+             * Constructs a new CommitKeysResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a CommitKeysResponse.
+             * @implements ICommitKeysResponse
+             * @constructor
+             * @param {mokv.v1.ICommitKeysResponse=} [properties] Properties to set
+             */
+            function CommitKeysResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new CommitKeysResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CommitKeysResponse
+             * @static
+             * @param {mokv.v1.ICommitKeysResponse=} [properties] Properties to set
+             * @returns {mokv.v1.CommitKeysResponse} CommitKeysResponse instance
+             */
+            CommitKeysResponse.create = function create(properties) {
+                return new CommitKeysResponse(properties);
+            };
+
+            /**
+             * Encodes the specified CommitKeysResponse message. Does not implicitly {@link mokv.v1.CommitKeysResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CommitKeysResponse
+             * @static
+             * @param {mokv.v1.ICommitKeysResponse} message CommitKeysResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CommitKeysResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a CommitKeysResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CommitKeysResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CommitKeysResponse} CommitKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CommitKeysResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CommitKeysResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CommitKeysResponse;
+        })();
+
+        v1.FetchKeysRequest = (function() {
+
+            /**
+             * Properties of a FetchKeysRequest.
+             * @memberof mokv.v1
+             * @interface IFetchKeysRequest
+             * @property {string|null} [member] FetchKeysRequest member
+             * @property {Array.<string>|null} [fingerprints] FetchKeysRequest fingerprints
+             * @property {Uint8Array|null} [signature] FetchKeysRequest signature
+             * @property {number|null} [installedVersion] FetchKeysRequest installedVersion
+             */
+
+            /**
+             * Constructs a new FetchKeysRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a FetchKeysRequest.
+             * @implements IFetchKeysRequest
+             * @constructor
+             * @param {mokv.v1.IFetchKeysRequest=} [properties] Properties to set
+             */
+            function FetchKeysRequest(properties) {
+                this.fingerprints = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * FetchKeysRequest member.
+             * @member {string} member
+             * @memberof mokv.v1.FetchKeysRequest
+             * @instance
+             */
+            FetchKeysRequest.prototype.member = "";
+
+            /**
+             * FetchKeysRequest fingerprints.
+             * @member {Array.<string>} fingerprints
+             * @memberof mokv.v1.FetchKeysRequest
+             * @instance
+             */
+            FetchKeysRequest.prototype.fingerprints = $util.emptyArray;
+
+            /**
+             * FetchKeysRequest signature.
+             * @member {Uint8Array} signature
+             * @memberof mokv.v1.FetchKeysRequest
+             * @instance
+             */
+            FetchKeysRequest.prototype.signature = $util.newBuffer([]);
+
+            /**
+             * FetchKeysRequest installedVersion.
+             * @member {number} installedVersion
+             * @memberof mokv.v1.FetchKeysRequest
+             * @instance
+             */
+            FetchKeysRequest.prototype.installedVersion = 0;
+
+            /**
+             * Creates a new FetchKeysRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.FetchKeysRequest
+             * @static
+             * @param {mokv.v1.IFetchKeysRequest=} [properties] Properties to set
+             * @returns {mokv.v1.FetchKeysRequest} FetchKeysRequest instance
+             */
+            FetchKeysRequest.create = function create(properties) {
+                return new FetchKeysRequest(properties);
+            };
+
+            /**
+             * Encodes the specified FetchKeysRequest message. Does not implicitly {@link mokv.v1.FetchKeysRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.FetchKeysRequest
+             * @static
+             * @param {mokv.v1.IFetchKeysRequest} message FetchKeysRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FetchKeysRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.member != null && Object.hasOwnProperty.call(message, "member"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.member);
+                if (message.fingerprints != null && message.fingerprints.length)
+                    for (let i = 0; i < message.fingerprints.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.fingerprints[i]);
+                if (message.signature != null && Object.hasOwnProperty.call(message, "signature"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.signature);
+                if (message.installedVersion != null && Object.hasOwnProperty.call(message, "installedVersion"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.installedVersion);
+                return writer;
+            };
+
+            /**
+             * Decodes a FetchKeysRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.FetchKeysRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.FetchKeysRequest} FetchKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FetchKeysRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.FetchKeysRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.member = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.fingerprints && message.fingerprints.length))
+                                message.fingerprints = [];
+                            message.fingerprints.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            message.signature = reader.bytes();
+                            break;
+                        }
+                    case 4: {
+                            message.installedVersion = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return FetchKeysRequest;
+        })();
+
+        v1.FetchKeysResponse = (function() {
+
+            /**
+             * Properties of a FetchKeysResponse.
+             * @memberof mokv.v1
+             * @interface IFetchKeysResponse
+             * @property {Array.<Uint8Array>|null} [keys] FetchKeysResponse keys
+             */
+
+            /**
+             * Constructs a new FetchKeysResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a FetchKeysResponse.
+             * @implements IFetchKeysResponse
+             * @constructor
+             * @param {mokv.v1.IFetchKeysResponse=} [properties] Properties to set
+             */
+            function FetchKeysResponse(properties) {
+                this.keys = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * FetchKeysResponse keys.
+             * @member {Array.<Uint8Array>} keys
+             * @memberof mokv.v1.FetchKeysResponse
+             * @instance
+             */
+            FetchKeysResponse.prototype.keys = $util.emptyArray;
+
+            /**
+             * Creates a new FetchKeysResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.FetchKeysResponse
+             * @static
+             * @param {mokv.v1.IFetchKeysResponse=} [properties] Properties to set
+             * @returns {mokv.v1.FetchKeysResponse} FetchKeysResponse instance
+             */
+            FetchKeysResponse.create = function create(properties) {
+                return new FetchKeysResponse(properties);
+            };
+
+            /**
+             * Encodes the specified FetchKeysResponse message. Does not implicitly {@link mokv.v1.FetchKeysResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.FetchKeysResponse
+             * @static
+             * @param {mokv.v1.IFetchKeysResponse} message FetchKeysResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FetchKeysResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.keys != null && message.keys.length)
+                    for (let i = 0; i < message.keys.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.keys[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FetchKeysResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.FetchKeysResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.FetchKeysResponse} FetchKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FetchKeysResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.FetchKeysResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.keys && message.keys.length))
+                                message.keys = [];
+                            message.keys.push(reader.bytes());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return FetchKeysResponse;
         })();
 
         return v1;

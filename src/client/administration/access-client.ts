@@ -124,7 +124,7 @@ export class AccessClient {
   }
 
   /**
-   * Replaces the policy on one node (each node has its own file). Rejects with CONDITION_FAILED if the active policy
+   * Replaces one node's policy file, like an edit by hand. Rejects with CONDITION_FAILED if the active policy
    * does not match `expectedDigest`.
    */
   setPolicy(
@@ -142,6 +142,18 @@ export class AccessClient {
   ): Promise<mokv.v1.SetPolicyResponse> {
     const request = { ...change, model: change.model ?? null };
     return this.#calls.unary(accessService.setPolicy, request, callKinds.change, options);
+  }
+
+  /**
+   * Makes a policy the cluster's next version, which every managed member installs, also one that is down now. Needs a
+   * quorum and cluster version 14.
+   */
+  commitPolicy(
+    rules: { readonly policy: string; readonly model?: string | undefined },
+    options: CallOptions = {},
+  ): Promise<mokv.v1.SetPolicyResponse> {
+    const request = { ...rules, model: rules.model ?? null };
+    return this.#calls.unary(accessService.commitPolicy, request, callKinds.leaderQuery, options);
   }
 
   /** Creates a single-use invitation for `mokv serve --join`. Anyone with its `token` can get the CA key. */

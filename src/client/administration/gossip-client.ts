@@ -57,10 +57,17 @@ export class GossipClient {
     key: Uint8Array,
     call: CallLimits,
   ): Promise<readonly mokv.v1.IKeyAnswer[]> {
-    const request = { operation, key };
+    return (await this.keysWithDetails(operation, key, call)).answers;
+  }
+
+  /** Like `keys`, but also reports whether the members that are down will get the keys. */
+  keysWithDetails(
+    operation: KeyOperation,
+    key: Uint8Array,
+    call: CallLimits,
+  ): Promise<mokv.v1.KeysResponse> {
     const kind = operation === 'list' ? callKinds.query : callKinds.change;
-    const { answers } = await this.#calls.unary(gossipService.keys, request, kind, call);
-    return answers;
+    return this.#calls.unary(gossipService.keys, { operation, key }, kind, call);
   }
 
   async sendEvent(name: string, payload: Uint8Array, call: CallLimits): Promise<void> {

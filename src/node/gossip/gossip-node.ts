@@ -3,7 +3,6 @@ import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { sha256Of } from '../../shared/sha256.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { advertisedEndpoint, resolveEndpoints, toEndpoint } from './addresses.ts';
@@ -28,6 +27,7 @@ import {
   SentKeyQueries,
   type StoredKeyring,
   serveKeyQuery,
+  storeKeys,
 } from './key-queries.ts';
 import { followSeed } from './seeds.ts';
 import { type OpenedSnapshot, openSerfSnapshot } from './serf-snapshot.ts';
@@ -39,6 +39,7 @@ import {
   type GossipTransportStats,
 } from './transport/gossip-transport.ts';
 import { formatIp } from './transport/ip-address.ts';
+import { Keyring } from './transport/keyring.ts';
 import { packetOverheadBytes } from './transport/packet.ts';
 
 const limits = {
@@ -192,9 +193,15 @@ export class GossipNode {
     return this.#transport.stats();
   }
 
-  /** Key fingerprints, primary key first. Empty if gossip is not encrypted. */
-  get keyFingerprints(): string[] {
-    return this.#stored?.keyring.keys.map((key) => sha256Of(key).slice(0, 16)) ?? [];
+  /** The primary key is first. Empty if gossip is not encrypted. */
+  get keys(): readonly Uint8Array[] {
+    return this.#stored?.keyring.keys ?? [];
+  }
+
+  /** Changes the keys of this node only. Rejects with FILE_PERMISSION, CONFIG or DISK. */
+  async replaceKeys(keys: readonly [Uint8Array, ...Uint8Array[]]): Promise<void> {
+    const stored = this.#stored;
+    if (stored) await this.#runSerially(() => storeKeys(stored, new Keyring(keys)));
   }
 
   /** Estimated round-trip time between two members in milliseconds, or undefined if unknown. */

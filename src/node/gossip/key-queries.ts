@@ -21,11 +21,9 @@ export async function serveKeyQuery(
     return { ...success, keys: keyring.keys.map(base64), primaryKey: base64(keyring.primary) };
   }
   try {
-    // Write the file first, because a key held only in memory would be lost on restart.
     const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
     next[query.operation](query.key);
-    if (serializeKeys(next) !== serializeKeys(keyring)) await writeKeyFile(path, next);
-    keyring[query.operation](query.key);
+    await storeKeys(stored, next);
     return success;
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
@@ -33,6 +31,12 @@ export async function serveKeyQuery(
       error.code === 'FILE_PERMISSION' ? readOnlyMessage(path) : error.message,
     );
   }
+}
+
+/** Writes the file first, because a key held only in memory would be lost on restart. */
+export async function storeKeys({ path, keyring }: StoredKeyring, next: Keyring): Promise<void> {
+  if (serializeKeys(next) !== serializeKeys(keyring)) await writeKeyFile(path, next);
+  keyring.replaceWith(next);
 }
 
 const success: KeyResponse = {

@@ -1,8 +1,11 @@
 import { join } from 'node:path';
 import type { mokv } from '../../api/gen/messages.js';
+import { installedFileName } from '../../shared/cluster/names.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { configKeys } from '../config/config-keys.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { inheritedState } from '../managed/shared-policy.ts';
+import type { SharedState } from '../managed/shared-state.ts';
 import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 
@@ -14,6 +17,7 @@ export const memberFileNames = {
   model: 'model.conf',
   gossipKeys: 'gossip.key',
   crl: 'crl.pem',
+  installed: installedFileName,
 } as const;
 
 /** Settings that a new node takes from the leader, unless it has its own values. */
@@ -33,13 +37,17 @@ interface MemberFileSources {
 }
 
 /** Reads this node's copy of the secrets and settings that every member needs. */
-export async function readMemberFiles({
-  config: { gossipKeyFile, security, audit },
-  configuration,
-  authorization,
-  managed: { directory },
-}: MemberFileSources): Promise<mokv.v1.IRedeemInvitationResponse> {
-  const { policy, model } = await authorization.files();
+export async function readMemberFiles(
+  {
+    config: { gossipKeyFile, security, audit },
+    configuration,
+    authorization,
+    managed: { directory },
+  }: MemberFileSources,
+  shared: SharedState,
+): Promise<mokv.v1.IRedeemInvitationResponse> {
+  const inherited = await inheritedState(shared);
+  const { policy, model } = inherited?.rules ?? (await authorization.files());
   // An explicit client-auth overrides `mokv token enable` even at its default value.
   const changed = sharedKeys.filter((key) =>
     key === 'client-auth'
@@ -53,6 +61,7 @@ export async function readMemberFiles({
     model: Buffer.from(model),
     gossipKeys: await read(gossipKeyFile),
     crl: await read(security?.crlFile),
+    installed: inherited ? Buffer.from(JSON.stringify(inherited.installed)) : null,
     settings: Object.fromEntries(changed.map((key) => [key, configuration[key] ?? ''])),
     auditReads: [...audit.reads],
     auditWrites: [...audit.writes],

@@ -11,7 +11,7 @@ import { readDataOwner } from '../storage/node-file.ts';
 
 /** The files in cert-dir that a join replaces. */
 const nodeFiles =
-  /^((ca|server|peer|root-client)(-key)?\.pem(\.old)?|crl\.pem|policy\.csv|model\.conf|gossip\.key|managed\.yaml|rotation)$/;
+  /^((ca|server|peer|root-client)(-key)?\.pem(\.old)?|crl\.pem|policy\.csv|model\.conf|gossip\.key|managed\.yaml|installed\.json|rotation)$/;
 
 /** Users' certificates, which are only useful together with their CA. */
 const userFiles = /-client(-key)?\.pem(\.old)?$/;

@@ -8,6 +8,7 @@ import { writeKeyFile } from '../gossip/key-file.ts';
 import { Keyring } from '../gossip/transport/keyring.ts';
 import { memberFileNames } from '../invitations/member-files.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { exists } from '../storage/directory.ts';
 
 const limits = {
   /** Also the delay to the start if no member is reachable. */
@@ -37,17 +38,19 @@ export async function refreshMemberFiles(
       key: pathOf('root-client-key.pem'),
     });
     const { policy, model } = await client.access.getPolicy({ timeoutMs: limits.policyMs, signal });
-    await replaceFiles(
-      { path: pathOf(memberFileNames.model), content: model, mode: 0o644 },
-      { path: pathOf(memberFileNames.policy), content: policy, mode: 0o644 },
-    );
+    // With a version, the node gets the cluster's policy from the log, rather than one member's edits.
+    if (!(await exists(pathOf(memberFileNames.installed))))
+      await replaceFiles(
+        { path: pathOf(memberFileNames.model), content: model, mode: 0o644 },
+        { path: pathOf(memberFileNames.policy), content: policy, mode: 0o644 },
+      );
     if (gossipKeyFile !== pathOf(memberFileNames.gossipKeys)) return;
     const call = { deadline: Date.now() + limits.keysMs, signal };
     const answer = (await client.gossip.keys('list', new Uint8Array(), call)).find(({ ok }) => ok);
     if (answer !== undefined) await writeKeyFile(gossipKeyFile, toKeyring(answer));
   } catch (error) {
     const hint =
-      "if they changed after this node was invited, copy gossip.key from a member and restart, then run 'mokv acl policy sync --from MEMBER'";
+      'if the keys changed after this node was invited, copy gossip.key from a member and restart';
     log.warn({ reason: messageOf(error), hint }, 'policy and gossip keys not refreshed');
   }
 }

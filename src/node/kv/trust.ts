@@ -19,6 +19,21 @@ export interface Trust {
   readonly formerClusterIds: readonly string[];
   readonly rotation?: ClusterRotation | undefined;
   readonly backups?: BackupCoverage | undefined;
+  readonly policy?: ClusterPolicy | undefined;
+  readonly gossipKeys?: ClusterGossipKeys | undefined;
+}
+
+export interface ClusterPolicy {
+  readonly version: number;
+  readonly digest: string;
+  readonly policy: string;
+  readonly model: string;
+  readonly author: string;
+}
+
+export interface ClusterGossipKeys {
+  readonly version: number;
+  readonly fingerprints: string[];
 }
 
 /** The latest CA rotation. It stays on record after its last step, for members that missed that step. */
@@ -68,6 +83,8 @@ export interface TrustChange {
   readonly formerClusterIds?: string[];
   readonly rotation?: ClusterRotation;
   readonly backups?: BackupCoverage;
+  readonly policy?: ClusterPolicy;
+  readonly gossipKeys?: ClusterGossipKeys;
   readonly removeRevocations?: string[];
   readonly removeInvitations?: string[];
   readonly removePendingVoters?: string[];
@@ -112,6 +129,8 @@ export function withTrustChange(before: Trust, change: TrustChange | undefined):
     formerClusterIds: excessIds > 0 ? formerIds.slice(excessIds) : formerIds,
     rotation: change.rotation ?? before.rotation,
     backups: change.backups ?? before.backups,
+    policy: change.policy ?? before.policy,
+    gossipKeys: change.gossipKeys ?? before.gossipKeys,
   };
 }
 
@@ -147,6 +166,8 @@ export function withoutMembership(trust: Trust): Trust {
     invitations: noTrust.invitations,
     pendingVoters: [],
     rotation: undefined,
+    policy: undefined,
+    gossipKeys: undefined,
     backups,
   };
 }
@@ -163,11 +184,12 @@ export function inheritTrust(
   const { revocations, backups } = withoutMembership(trust);
   if (!withUsers) return toTrustMessage({ ...noTrust, revocations, backups });
   const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
-  // A recovered node keeps its CA files, so it must be able to finish a rotation.
+  // A recovered node keeps its files, so it must be able to bring them up to date.
   return toTrustMessage({
-    ...withoutMembership(trust),
+    ...trust,
+    invitations: noTrust.invitations,
+    pendingVoters: [],
     formerClusterIds,
-    rotation: trust.rotation,
   });
 }
 
@@ -184,6 +206,8 @@ export function toTrustMessage(trust: Trust): TrustChange | undefined {
     formerClusterIds: [...trust.formerClusterIds],
     rotation: trust.rotation ?? null,
     backups: trust.backups ?? null,
+    policy: trust.policy ?? null,
+    gossipKeys: trust.gossipKeys ?? null,
   });
   return Object.keys(message).length === 0 ? undefined : message;
 }
@@ -207,6 +231,8 @@ export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
     ...(formerClusterIds?.length && { formerClusterIds }),
     ...(message.rotation && { rotation: readRotation(message.rotation) }),
     ...(message.backups && { backups: readBackups(message.backups) }),
+    ...(message.policy && { policy: readPolicy(message.policy) }),
+    ...(message.gossipKeys && { gossipKeys: readGossipKeys(message.gossipKeys) }),
     ...(removeRevocations?.length && { removeRevocations }),
     ...(removeInvitations?.length && { removeInvitations }),
     ...(removePendingVoters?.length && { removePendingVoters }),
@@ -240,6 +266,20 @@ function readBackups({ members, dismissed }: mokv.v1.StoredTrust.IBackups): Back
     })),
     dismissed: dismissed ?? false,
   };
+}
+
+function readPolicy(message: mokv.v1.StoredTrust.IPolicy): ClusterPolicy {
+  return {
+    version: message.version ?? 0,
+    digest: message.digest ?? '',
+    policy: message.policy ?? '',
+    model: message.model ?? '',
+    author: message.author ?? '',
+  };
+}
+
+function readGossipKeys(message: mokv.v1.StoredTrust.IGossipKeys): ClusterGossipKeys {
+  return { version: message.version ?? 0, fingerprints: message.fingerprints ?? [] };
 }
 
 function readInvitation(message: mokv.v1.StoredTrust.IInvitation): Invitation {

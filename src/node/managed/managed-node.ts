@@ -64,6 +64,11 @@ export class ManagedNode {
     return this.#renewer.type === 'node';
   }
 
+  /** Whether the node is managed and has cert-dir to itself, which `mokv init` or an invitation ensures. */
+  get isMember(): boolean {
+    return this.isManaged && this.#state === 'remembering';
+  }
+
   /** The cert-dir. Only meaningful on a managed node. */
   get directory(): string {
     return this.#options.config.managed?.directory ?? '';

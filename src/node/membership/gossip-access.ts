@@ -1,4 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
+import { fingerprintOf } from '../../shared/cluster/gossip-keys.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -103,7 +104,22 @@ export class GossipAccess implements GossipOperations {
   }
 
   keyFingerprints(): string[] {
-    return this.#pool.keyFingerprints;
+    return this.#pool.keys.map(fingerprintOf);
+  }
+
+  /** Empty while gossip is not running. */
+  get ownKeys(): readonly Uint8Array[] {
+    return this.#opened?.pool.keys ?? [];
+  }
+
+  replaceKeys(keys: readonly [Uint8Array, ...Uint8Array[]]): Promise<void> {
+    return this.#pool.replaceKeys(keys);
+  }
+
+  liveTagOf(id: string, tag: string): string | undefined {
+    return this.knownMembers
+      .find(({ name, status }) => name === id && status === 'alive')
+      ?.tags.get(tag);
   }
 
   members(): readonly PoolMember[] {
@@ -161,7 +177,7 @@ export class GossipAccess implements GossipOperations {
 
   async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<mokv.v1.IKeyAnswer[]> {
     const pool = this.#pool;
-    if (pool.keyFingerprints.length === 0) {
+    if (pool.keys.length === 0) {
       throw new MokvError(
         'CONDITION_FAILED',
         'gossip encryption is disabled, so there are no keys',

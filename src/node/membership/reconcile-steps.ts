@@ -33,6 +33,9 @@ export const gossipTags = {
   contents: 'contents',
   /** The node's memory budget (member-memory.ts). */
   memory: 'memory',
+  /** Set by managed members: digests of their access rules and gossip keys (managed/shared-state.ts). */
+  policy: 'policy',
+  keys: 'keys',
 } as const;
 
 /** A membership change that the leader makes to bring the Raft configuration in line with gossip. */

@@ -23,6 +23,7 @@ const severities = {
   'log-not-written': 'warning',
   'mended-file': 'warning',
   'renewal-failed': 'warning',
+  'not-in-sync': 'warning',
   'cannot-join': 'warning',
   'gossip-blocked': 'warning',
   'second-cluster': 'critical',

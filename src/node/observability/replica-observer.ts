@@ -25,7 +25,9 @@ export interface ReplicaObserverOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly journal: Journal;
-  readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'>;
+  readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'> & {
+    applied(store: Store): void;
+  };
   onApplied(store: Store): void;
   onLeaderKnown(): void;
   /** Called when this node is a single-node cluster but another cluster's leader lists it as a member. */
@@ -77,7 +79,10 @@ export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaO
       log.info({ index, term }, 'snapshot restored');
       journal.record({ code: 'snapshot-installed', index });
     },
-    applied: options.onApplied,
+    applied: (store) => {
+      options.onApplied(store);
+      changes.applied(store);
+    },
     changed: (applied) => changes.changed(applied),
     storeReplaced: () => changes.storeReplaced(),
   };

@@ -2,6 +2,8 @@ import { divergedNodeError, leaderChange } from '../../shared/cluster/leader-err
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
+import type { Store } from '../kv/store.ts';
+import type { Trust } from '../kv/trust.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Done } from '../replica/ports.ts';
@@ -182,6 +184,21 @@ export function clientAddresses(
 /** Broadcasts state machine changes to listeners. */
 export class ChangeFeed {
   readonly #listeners = new Set<ChangeListener>();
+  readonly #trustListeners = new Set<() => void>();
+  #trust: Trust | undefined;
+
+  /** `listener` runs after the entries that change the trust state have been applied. Returns an unsubscribe function. */
+  followTrust(listener: () => void): () => void {
+    this.#trustListeners.add(listener);
+    return () => this.#trustListeners.delete(listener);
+  }
+
+  /** Must be called for every applied entry. */
+  applied({ subjects: { trust } }: Store): void {
+    if (trust === this.#trust) return;
+    this.#trust = trust;
+    for (const listener of this.#trustListeners) queueMicrotask(listener);
+  }
 
   follow(listener: ChangeListener): () => void {
     this.#listeners.add(listener);

@@ -22,6 +22,7 @@ import type { Certificates } from '../tls/certificates.ts';
 import type { Revocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import type { ConsistencyCheck } from '../verification/consistency-check.ts';
+import type { ChangeFeed } from './local-node.ts';
 
 export interface StartNodeOptions {
   readonly config: NodeConfig;
@@ -68,6 +69,7 @@ export interface BaseParts extends StartNodeOptions {
   /** The gossip pool. Unavailable until gossip has started. */
   readonly gossip: GossipAccess;
   readonly admission: Admission;
+  readonly changes: ChangeFeed;
 }
 
 /** A node's components once its replica is running. */

@@ -124,11 +124,9 @@ async function startParts(
     replica: () => replica,
     acceptCalls: (connection) => forwarding.accept(connection),
   });
-  const changes = new ChangeFeed();
   const observer = createReplicaObserver({
     ...base,
     nodeId: id,
-    changes,
     onApplied: (store) => comparison?.applied(store),
     onLeaderKnown: () =>
       setImmediate(() => {
@@ -147,7 +145,7 @@ async function startParts(
   const comparison = await openConsistencyCheck(base, replica);
   shutdown.add(startTicking(monotonicMs, replica));
   const membership = createMembership(replica, transport, base);
-  const node = createLocalNode(id, replica, changes, {
+  const node = createLocalNode(id, replica, base.changes, {
     ...base,
     clientAddressOf: clientAddresses(config, base.gossip),
     quota: createQuota(config, replica),
@@ -235,7 +233,8 @@ async function openBase(
   const loggedTrust = readLoggedTrust(durable.entries);
   const admission = await Admission.open(base, durable);
   const managed = new ManagedNode(base);
-  return { base: { ...base, directoryId, loggedTrust, admission, managed }, durable };
+  const changes = new ChangeFeed();
+  return { base: { ...base, directoryId, loggedTrust, admission, managed, changes }, durable };
 }
 
 function readLoggedTrust(entries: readonly Entry[]): Trust {

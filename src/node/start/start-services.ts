@@ -26,6 +26,7 @@ import {
 } from '../server/administration/cluster-service.ts';
 import { gossipRpcs } from '../server/administration/gossip-service.ts';
 import { observationRpcs } from '../server/administration/observation-service.ts';
+import { policyRpcs } from '../server/administration/policy-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { revocationRpcs } from '../server/administration/revocation-service.ts';
 import { rotationRpcs } from '../server/administration/rotation-service.ts';
@@ -40,6 +41,7 @@ import type { GracePeriod } from '../server/grpc/drain.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
+import type { Rpc } from '../server/grpc/rpc.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
 import { CallMemory } from '../server/memory/call-memory.ts';
 import { roundRpcs } from '../server/mokv/batches/forwarded-operations.ts';
@@ -52,6 +54,7 @@ import { type AuthoritySource, createUserSigner } from '../tls/user-signer.ts';
 import { createLogInspection } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
 import { startCoverageRecorder } from './start-backups.ts';
+import { type SharedStateServices, startSharedState } from './start-shared-state.ts';
 
 const limits = {
   /** During shutdown, connections that make no progress for this long are closed. */
@@ -77,7 +80,7 @@ export async function startServices(
   shutdown: Shutdown,
   options: StartServicesOptions,
 ): Promise<void> {
-  const { config, log, authorization, node, gossip, readiness, certificates } = options;
+  const { config, log, authorization, node, readiness, certificates } = options;
   const logged = (): Trust => (readiness.hasCaughtUp ? noTrust : options.loggedTrust);
   const users =
     config.security && new ClusterUsers(node, authorization, config.security.acceptsTokens, logged);
@@ -102,6 +105,7 @@ export async function startServices(
   options.metrics.register(usageMetrics(usage));
   const rotation = new MemberRotation(options);
   shutdown.add(() => rotation.close());
+  const sharing = await startSharedState(shutdown, options, accessWriter);
   const batches = { store, statistics: options.statistics };
   const interceptors = createInterceptors(options, { ...access, memory });
   const served = {
@@ -115,7 +119,13 @@ export async function startServices(
         store,
         scheme: certificates ? 'https' : 'http',
       }),
-      ...clusterRpcs({ ...options, ...statusSources(options, users), usage, coverage }),
+      ...clusterRpcs({
+        ...options,
+        ...statusSources(options, users),
+        usage,
+        coverage,
+        shared: sharing.shared,
+      }),
       dismissBackupsRpc(coverage),
       ...observationRpcs({
         ...options,
@@ -125,14 +135,7 @@ export async function startServices(
       ...administrationRpcs(options.administration),
       ...rotationRpcs(rotation, accessWriter),
       ...snapshotRpcs(options),
-      ...accessRpcs(node, authorization, users),
-      ...subjectRpcs(node, accessWriter, createUserSigner(authorityOf(options)), options.journal),
-      ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
-      ...gossipRpcs(gossip),
-      ...invitationRpcs(
-        { ...options, readMemberFiles: () => readMemberFiles(options) },
-        accessWriter,
-      ),
+      ...accessControlRpcs(options, accessWriter, sharing),
     ],
     probes: probeRpcs({ ...options, store }),
     gateway: lazyGateway(log),
@@ -142,7 +145,7 @@ export async function startServices(
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
   options.forwarding.start(
-    [...served.rpcs, ...roundRpcs(batches), restoreStepRpc(node)],
+    [...served.rpcs, ...roundRpcs(batches), restoreStepRpc(node), ...sharing.peerRpcs],
     interceptors.forPeers,
   );
   const handlers = startGrpc(shutdown, served, options);
@@ -150,6 +153,26 @@ export async function startServices(
 
   const setListening = await serveMetrics(shutdown, options);
   await listen(shutdown, handlers, memory, options).then(setListening);
+}
+
+/** The methods that manage who can connect, and what they may do. */
+function accessControlRpcs(
+  options: StartServicesOptions,
+  accessWriter: AccessWriter | undefined,
+  { shared, keyChanges }: SharedStateServices,
+): Rpc[] {
+  const { node, authorization, certificates, gossip } = options;
+  return [
+    ...accessRpcs(node, authorization, accessWriter?.users),
+    ...policyRpcs({ authorization, writer: accessWriter, shared }),
+    ...subjectRpcs(node, accessWriter, createUserSigner(authorityOf(options)), options.journal),
+    ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
+    ...gossipRpcs(gossip, keyChanges),
+    ...invitationRpcs(
+      { ...options, readMemberFiles: () => readMemberFiles(options, shared) },
+      accessWriter,
+    ),
+  ];
 }
 
 function observeNode(

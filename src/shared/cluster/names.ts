@@ -44,5 +44,8 @@ export const anyServerName = 'server.mokv.internal';
 /** The file in cert-dir that marks a node as managed, and stores its settings. */
 export const managedFileName = 'managed.yaml';
 
+/** The file in cert-dir that records which versions of the cluster's policy and gossip keys the node has installed. */
+export const installedFileName = 'installed.json';
+
 /** The CN of an invitation's certificate. It is not a valid user name, so older nodes reject every call. */
 export const invitationName = 'mokv invitation';

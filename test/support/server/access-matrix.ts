@@ -247,6 +247,7 @@ export const matrix = [
   ['leases', leases, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['get servers', getServers, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['get rotation', [accessService.getRotation, {}], ofAdmin('FAILED_PRECONDITION')],
+  ['commit policy', [accessService.commitPolicy, { policy: '' }], ofAdmin('INVALID_ARGUMENT')],
   ['advance rotation', [accessService.advanceRotation, {}], ofAdmin('INVALID_ARGUMENT')],
   ['install authority', [accessService.installAuthority, {}], ofAdmin('INVALID_ARGUMENT')],
   ['list subjects', [accessService.listSubjects, {}], ofAdmin(ok)],

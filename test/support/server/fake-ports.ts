@@ -1,4 +1,5 @@
 import type { mokv } from '../../../src/api/gen/messages.js';
+import type { Authorization } from '../../../src/node/server/access/authorization.ts';
 import type {
   ClusterMembership,
   NewMember,
@@ -7,6 +8,7 @@ import type {
 } from '../../../src/node/server/administration/cluster-service.ts';
 import type {
   GossipOperations,
+  KeyChanges,
   PoolChange,
   PoolKeyOperation,
   PoolListener,
@@ -182,3 +184,31 @@ export class FakeMembership implements ClusterMembership {
     return { ok: true, reason: 'nothing is at stake here', voters: 3, healthy: 2, quorum: 2 };
   }
 }
+
+/** Delegates to an authorization that is opened later. */
+export function lateAuthorization(opened: () => Authorization): Authorization {
+  return {
+    get policy() {
+      return opened().policy;
+    },
+    get activeRules() {
+      return opened().activeRules;
+    },
+    get activeText() {
+      return opened().activeText;
+    },
+    reload: () => opened().reload(),
+    files: () => opened().files(),
+    compile: (rules) => opened().compile(rules),
+    replace: (rules, author) => opened().replace(rules, author),
+    close: () => undefined,
+  };
+}
+
+/** The test server is unmanaged, so its policy and gossip keys are its own. */
+export const unsharedState = { status: () => null, tryToCatchUp: async () => undefined };
+
+export const localKeyChanges: KeyChanges = {
+  areShared: () => false,
+  run: async (change) => ({ answers: await change() }),
+};

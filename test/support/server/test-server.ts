@@ -27,6 +27,7 @@ import {
 } from '../../../src/node/server/administration/cluster-service.ts';
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
+import { policyRpcs } from '../../../src/node/server/administration/policy-service.ts';
 import { revocationRpcs } from '../../../src/node/server/administration/revocation-service.ts';
 import { rotationRpcs } from '../../../src/node/server/administration/rotation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
@@ -58,6 +59,9 @@ import {
   FakeGossip,
   FakeInspection,
   FakeMembership,
+  lateAuthorization,
+  localKeyChanges,
+  unsharedState,
 } from './fake-ports.ts';
 import { type ClientIdentity, TestAuthority } from './tls-identities.ts';
 import { tokenClient } from './token-client.ts';
@@ -171,6 +175,7 @@ export class TestServer {
         revocations: () => undefined,
         usage: () => readUsage({ node, memory: this.memory, store }),
         ownElectionTimeoutMs: 1000,
+        shared: unsharedState,
         authorization: this.#access,
         gossip: this.gossip,
         auditFailure: () => undefined,
@@ -185,9 +190,10 @@ export class TestServer {
       ),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
+      ...policyRpcs({ authorization: this.#access, writer, shared: unsharedState }),
       ...subjectRpcs(node, writer, authority.userSigner, journal),
       ...revocationRpcs(node, writer, () => [new X509Certificate(authority.certificatePem)]),
-      ...gossipRpcs(this.gossip),
+      ...gossipRpcs(this.gossip, localKeyChanges),
       ...fakeInvitationRpcs(this),
       ...moreRpcs,
     ];
@@ -352,22 +358,6 @@ export class TestServer {
       tls: this.#server.accept,
     });
   }
-}
-
-function lateAuthorization(opened: () => Authorization): Authorization {
-  return {
-    get policy() {
-      return opened().policy;
-    },
-    get activeRules() {
-      return opened().activeRules;
-    },
-    reload: () => opened().reload(),
-    files: () => opened().files(),
-    compile: (rules) => opened().compile(rules),
-    replace: (rules, author) => opened().replace(rules, author),
-    close: () => undefined,
-  };
 }
 
 function started<Part>(part: Part | undefined): Part {

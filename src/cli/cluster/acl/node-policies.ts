@@ -6,7 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { writeLines } from '../../output/output.ts';
+import { printWarning, writeLines } from '../../output/output.ts';
 import {
   callEach,
   failuresOf,
@@ -56,6 +56,37 @@ export async function readPolicies(
   const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
   return successesOf(outcomes).map(({ answer }) => answer);
+}
+
+/** The last version of the cluster's policy that the node has installed. Undefined unless it is a managed member. */
+export function versionOf({ has }: NodePolicy): number | undefined {
+  return has.version ?? undefined;
+}
+
+/**
+ * In a managed cluster, commits the policy, so that it also reaches the members that are down. A failure is only a
+ * warning, because the nodes' files can still be edited, and must be editable without a quorum.
+ */
+export async function commitPolicy(
+  run: Run,
+  access: AccessClient,
+  {
+    nodes,
+    wanted,
+  }: { readonly nodes: readonly NodePolicy[]; readonly wanted: PolicyChange['wanted'] },
+  call: CallLimits,
+): Promise<void> {
+  if (nodes.every((node) => versionOf(node) === undefined)) return;
+  // Leave time to write the files.
+  const deadline = Math.ceil(Date.now() + (call.deadline - Date.now()) / 3);
+  const result = await orFailure(access.commitPolicy(wanted, { ...call, deadline }));
+  if (!(result instanceof MokvError)) return;
+  if (result.code === 'CANCELLED') throw result;
+  await printWarning(
+    run,
+    `the policy is only a local edit on ${nodes.map(({ id }) => id).join(', ')}: ${result.message}`,
+    'repeat the command once the cluster has a quorum',
+  );
 }
 
 /** Updates the nodes sequentially, because nodes on the same machine may share a policy file. */

@@ -21,6 +21,7 @@ import {
   throwFailure,
 } from '../call-nodes.ts';
 import {
+  commitPolicy,
   differenceLines,
   loadErrorLines,
   readPolicies,
@@ -38,7 +39,9 @@ const fileArgument = argument('<file>', 'policy file, or - for stdin');
 
 const getFlags = [flag('--node <node>', 'node to query (defaults to the node that responds)')];
 
-const setFlags = [flag('--skip-silent', 'skip unreachable nodes; update them later')];
+const setFlags = [
+  flag('--skip-silent', 'skip unreachable nodes; managed ones catch up when they return'),
+];
 
 export const policyCommand: GroupDeclaration = {
   sentence: 'Manage the policy file on each node.',
@@ -162,6 +165,7 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
       access.setPolicy({ policy, expectedDigest: has.digest, validateOnly: true }, { ...call, at }),
     );
     throwFailure(checks);
+    await commitPolicy(run, access, { nodes, wanted: { policy } }, call);
     const changes = nodes.map((node) => ({ ...node, wanted: { policy } }));
     return writeSequentially(changes, async (change) => {
       const record = await setNodePolicy(access, change, call);

@@ -5,9 +5,9 @@ import { MokvError } from '../../../shared/errors.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
-import type { CommandContext, Run } from '../../command-context.ts';
+import type { Run } from '../../command-context.ts';
 import { diffLines } from '../../keys/files/diff-lines.ts';
-import { isJson, writeLines } from '../../output/output.ts';
+import { isJson, printWarning, writeLines } from '../../output/output.ts';
 import {
   callEach,
   printOutcomes,
@@ -16,12 +16,14 @@ import {
   throwFailure,
 } from '../call-nodes.ts';
 import {
+  commitPolicy,
   differenceLines,
   loadErrorLines,
   type NodePolicy,
   type PolicyChange,
   readPolicies,
   setNodePolicy,
+  versionOf,
   writeSequentially,
 } from './node-policies.ts';
 
@@ -31,7 +33,7 @@ export const syncFlags = [
     "node to copy the rules from (if omitted, prompts to use the majority's rules)",
   ),
   flag('--dry-run', 'show the changes without applying them'),
-  flag('--skip-silent', 'skip unreachable nodes; sync again later'),
+  flag('--skip-silent', 'skip unreachable nodes; managed ones catch up when they return'),
   ...confirmFlags,
 ];
 
@@ -54,19 +56,21 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   if (usesMajority && !options.yes && differing.length > 0) {
     await writeLines(run.stderr, preview);
     const names = differing.map(({ id }) => id).join(', ');
-    await confirm(run, `Copy the policy from ${source} to ${names}?`);
+    await confirm(run, `Copy the policy from ${source.id} to ${names}?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  const outcomes = await withClient(run, ({ access }, call) =>
-    writeSequentially(steps, async (step) => {
+  const outcomes = await withClient(run, async ({ access }, call) => {
+    const wanted = { policy: source.has.policy, model: source.has.model };
+    if (!dryRun) await commitPolicy(run, access, { nodes: steps, wanted }, call);
+    return writeSequentially(steps, async (step) => {
       const changed = differs(step) && !dryRun;
       if (changed) await setNodePolicy(access, step, call);
       return {
-        text: changed ? `set as on ${source}` : 'unchanged',
-        record: { from: source, changed, lines: step.lines, dry_run: dryRun || undefined },
+        text: changed ? `set as on ${source.id}` : 'unchanged',
+        record: { from: source.id, changed, lines: step.lines, dry_run: dryRun || undefined },
       };
-    }),
-  );
+    });
+  });
   await printOutcomes(run, outcomes);
 }
 
@@ -81,7 +85,7 @@ async function planSync(
   run: Run<typeof syncFlags>,
   client: KvClient,
   call: CallLimits,
-): Promise<{ readonly source: string; readonly steps: readonly Step[] }> {
+): Promise<{ readonly source: NodePolicy; readonly steps: readonly Step[] }> {
   const nodes = await readPolicies(run, client, call);
   const source = await chooseSource(run, nodes, run.options.from);
   const steps = nodes.map((node) => planStep(node, source));
@@ -104,22 +108,29 @@ async function planSync(
       },
     );
   }
-  return { source: source.id, steps };
+  return { source, steps };
 }
 
 async function chooseSource(
-  { stderr }: CommandContext,
+  run: Run,
   nodes: readonly NodePolicy[],
   from: string | undefined,
 ): Promise<NodePolicy> {
-  if (from !== undefined) return requireMember(from, nodes);
-  const rules = nodes.map(({ id, has }) => [id, normalizePolicy(has)] as const);
+  const newest = Math.max(...nodes.map((node) => versionOf(node) ?? 0));
+  const upToDate = nodes.filter((node) => (versionOf(node) ?? newest) === newest);
+  if (from !== undefined) {
+    const named = requireMember(from, nodes);
+    if (!upToDate.includes(named))
+      await printWarning(run, `${from} has not installed the cluster's latest policy`);
+    return named;
+  }
+  const rules = upToDate.map(({ id, has }) => [id, normalizePolicy(has)] as const);
   const { groups, majority } = computeAgreement(new Map(rules));
   const source = nodes.find(({ id }) => id === groups[0]?.ids[0]);
   if (source !== undefined && majority !== undefined) return source;
   if (source !== undefined) {
     const steps = nodes.map((node) => planStep(node, source));
-    await writeLines(stderr, differenceLines(steps));
+    await writeLines(run.stderr, differenceLines(steps));
   }
   const ids = groups.map((group) => group.ids.join(', ')).join(' and ');
   throw new MokvError('USAGE', `no policy is shared by a majority of nodes: ${ids} differ`, {

@@ -15,7 +15,7 @@ import {
   type Run,
 } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printResult, printWarning, writeLines } from '../../output/output.ts';
+import { printNote, printResult, printWarning, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 export const keysCommand: GroupDeclaration = {
@@ -69,6 +69,8 @@ interface Member {
 interface Outcome {
   readonly operation: Operation | 'list';
   readonly responses: KeyResponses;
+  /** Whether managed members that are down will get the keys. */
+  readonly isShared: boolean;
   /** Members that weren't queried because they are not alive in the gossip pool. Null if unknown. */
   readonly skipped: readonly Member[] | null;
 }
@@ -97,12 +99,19 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
     const { gossip } = client;
     if (operation === 'use' || operation === 'remove')
       rejectPartialChange(operation, key, await gossip.keys('list', new Uint8Array(), call));
-    const responses = await gossip.keys(operation, key, call);
+    const result = await gossip.keysWithDetails(operation, key, call);
+    const { answers: responses, shared: isShared, commitFailure } = result;
+    if (commitFailure !== '')
+      await printWarning(
+        run,
+        `only the members that responded have this change: ${commitFailure}`,
+        'repeat the command on one of them once the cluster has a quorum',
+      );
     // The operation has already completed, so a failed membership lookup must not fail the command.
     const membership = await orFailure(readMembers(client, call));
     if (membership instanceof MokvError) {
       await printWarning(run, `cannot check for skipped members: ${membership.message}`);
-      return { operation, responses, skipped: null };
+      return { operation, responses, isShared, skipped: null };
     }
     const { members, nonMembers } = membership;
     // Warn about removed nodes that are still in the gossip pool. They have the old key, so they can decrypt the
@@ -112,7 +121,7 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
       await writeLines(run.stderr, [`warning: ${warning}`]);
     }
     const skipped = members.filter(({ name }) => !responses.some((one) => one.name === name));
-    return { operation, responses, skipped };
+    return { operation, responses, isShared, skipped };
   });
 }
 
@@ -167,13 +176,23 @@ const consequences = {
   remove: 'it keeps its keys, and cannot gossip if it still encrypts with the removed key',
 } as const;
 
-async function warnOfSkipped(run: Run, { operation, responses, skipped }: Outcome): Promise<void> {
+async function warnOfSkipped(
+  run: Run,
+  { operation, responses, isShared, skipped }: Outcome,
+): Promise<void> {
   if (skipped === null) return;
   // Pick a node for the hint to recommend as the source of the key file, but only if a majority of members responded. A
   // minority may have missed a key rotation, so copying from one of them could restore a retired key.
   const trusted = responses.length > skipped.length ? responses.find(({ ok }) => ok) : undefined;
   for (const { name, status } of skipped) {
     const why = status === 'absent' ? 'not in the gossip pool' : `gossip status: ${status}`;
+    if (isShared) {
+      await printNote(
+        run,
+        `${name} was not reached (${why}); a managed member gets the keys when it returns`,
+      );
+      continue;
+    }
     await printWarning(
       run,
       `${name} was not reached (${why}): ${consequences[operation]}`,

@@ -10,6 +10,8 @@ import { formatTimeLeft } from '../active-certificates.ts';
 import { type Agreement, computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
 import { type Findings, type HealthContext, idsOf } from '../finding.ts';
+import { sharedCopies } from '../shared-copies.ts';
+import { copyFindings } from './shared-copies.ts';
 
 export function* accessFindings(facts: HealthContext): Findings {
   yield* differenceFindings(facts);
@@ -33,7 +35,11 @@ export function* accessFindings(facts: HealthContext): Findings {
 
 /** Compares the active access rules of the members that report them. */
 export function agreementOnRules(facts: HealthContext): Agreement {
-  return computeAgreement(new Map(rulesOf(facts).map(({ id, digest }) => [id, digest ?? ''])));
+  return computeAgreement(digestsOf(facts));
+}
+
+function digestsOf(facts: HealthContext): Map<string, string> {
+  return new Map(rulesOf(facts).map(({ id, digest }) => [id, digest ?? '']));
 }
 
 function rulesOf(facts: HealthContext) {
@@ -43,25 +49,39 @@ function rulesOf(facts: HealthContext) {
 }
 
 function* differenceFindings(facts: HealthContext): Findings {
+  const kind = { code: 'policies-differ', severity: 'warning', check: 'access' } as const;
+  const copies = sharedCopies(facts, 'policy');
+  // Before cluster version 14, a managed cluster has no version, and the majority may be out of date.
+  if (copies !== undefined || facts.status.managed) {
+    return yield* copyFindings(copies ?? { behind: [], current: [], edited: [] }, {
+      ...kind,
+      noun: 'access rules',
+      digests: digestsOf(facts),
+      chooseFix: (id) =>
+        `compare them with 'mokv acl policy get --node ${id} | mokv acl policy diff -', then apply the correct rules with 'mokv acl policy set FILE'`,
+    });
+  }
   const { groups, majority } = agreementOnRules(facts);
   if (groups.length < 2) return;
   const subjects = groups.flatMap((group) => (group === majority ? [] : group.ids));
   yield {
-    code: 'policies-differ',
-    severity: 'warning',
+    ...kind,
     subjects,
     what: majority
       ? `access rules on ${subjects.join(', ')} differ from those on ${majority.ids.join(', ')}`
       : `access rules differ between ${subjects.join(', ')}`,
     evidence: `digests of the active rules: ${formatGroups(groups, 12)}`,
     fix: `mokv acl policy sync --from ${majority?.ids[0] ?? 'NODE (the node with the correct rules)'}`,
-    check: 'access',
   };
 }
 
 function* policyFindings(facts: HealthContext): Findings {
   const rules = rulesOf(facts);
-  const source = rules.find(({ refusal }) => !refusal);
+  const copies = sharedCopies(facts, 'policy');
+  // With edits elsewhere, there is no telling which rules are the newest.
+  const isSource = (id: string): boolean =>
+    copies === undefined || (copies.current.includes(id) && copies.edited.length === 0);
+  const source = rules.find(({ id, refusal }) => !refusal && isSource(id));
   const orSync = source ? `, or: mokv acl policy sync --from ${source.id}` : '';
   for (const [reason, affected] of Map.groupBy(rules, ({ refusal }) => refusal)) {
     if (!reason) continue;

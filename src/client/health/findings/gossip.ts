@@ -1,10 +1,13 @@
+import { keysDigest } from '../../../shared/cluster/gossip-keys.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
-import { joinAlarmOf } from '../cluster-view.ts';
+import { joinAlarmOf, memberStatuses } from '../cluster-view.ts';
 import type { Finding, Findings, HealthContext } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
 import { isPoolReliable, type ReportedMember } from '../members.ts';
+import { sharedCopies } from '../shared-copies.ts';
 import { backupAndWipeFix, wipeFix } from './contents.ts';
+import { copyFindings } from './shared-copies.ts';
 
 /** A finding about one member. The severity defaults to warning. */
 type Details = Omit<Finding, 'severity'> & Partial<Finding>;
@@ -13,17 +16,8 @@ export function* gossipFindings(facts: HealthContext): Findings {
   const { pool, members, status } = facts;
   // Skip if the node has no Raft configuration, because every other node would look like a non-member.
   if (status.servers.length === 0) return;
-  const { ids, source } = keyMismatch(facts);
-  for (const id of ids) {
-    yield {
-      code: 'wrong-gossip-key',
-      severity: 'warning',
-      subjects: [id],
-      what: `${id} has the wrong gossip key`,
-      evidence: `${id} and ${source} cannot decrypt each other's gossip, possibly due to a missed key rotation`,
-      fix: `copy the gossip-key-file from ${source} to ${id}, and restart ${id}`,
-    };
-  }
+  const { ids } = keyMismatch(facts);
+  yield* keyFindings(facts);
   for (const member of isPoolReliable(facts) ? members : []) {
     if (ids.includes(member.id)) continue;
     const details =
@@ -47,6 +41,36 @@ export function* gossipFindings(facts: HealthContext): Findings {
       what: 'gossip is not encrypted: anyone who can reach the port can join and evict members',
       evidence: `${pool.nodeId} has no gossip-key-file`,
       fix: 'start every node with the same --gossip-key-file',
+    };
+  }
+}
+
+function* keyFindings(facts: HealthContext): Findings {
+  const { ids, source } = keyMismatch(facts);
+  const copies = sharedCopies(facts, 'gossipKeys');
+  const following = memberStatuses(facts).filter(([, node]) => node.sharedState?.gossipKeys);
+  const others = ids.filter((id) => !following.some(([member]) => member === id));
+  if (copies !== undefined) {
+    const isSplit = others.length < ids.length;
+    yield* copyFindings(copies, {
+      code: isSplit ? 'wrong-gossip-key' : 'gossip-keys-differ',
+      severity: isSplit ? 'warning' : 'notice',
+      noun: 'gossip keys',
+      digests: new Map(
+        following.map(([id, { gossipKeys }]) => [id, keysDigest(gossipKeys?.fingerprints ?? [])]),
+      ),
+      chooseFix: () =>
+        "on a member with the correct keys, find its primary key with 'mokv gossip keys list' and run 'mokv gossip keys use KEY'; the others then fetch its keys",
+    });
+  }
+  for (const id of others) {
+    yield {
+      code: 'wrong-gossip-key',
+      severity: 'warning',
+      subjects: [id],
+      what: `${id} has the wrong gossip key`,
+      evidence: `${id} and ${source} cannot decrypt each other's gossip, possibly due to a missed key rotation`,
+      fix: `copy the gossip-key-file from ${source} to ${id}, and restart ${id}`,
     };
   }
 }

@@ -67,6 +67,10 @@ export class Keyring {
     this.#keys = this.#keys.filter((other) => !isEqual(other, key));
   }
 
+  replaceWith(other: Keyring): void {
+    this.#keys = other.keys;
+  }
+
   #has(key: Uint8Array): boolean {
     return this.#keys.some((other) => isEqual(other, key));
   }

@@ -51,7 +51,8 @@ export function findUnsupportedFeature(version: number, command: Part): string |
 
 function changesSharedState(part: Part): boolean {
   if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
-  return part.trust?.rotation?.abandoned !== undefined || part.trust?.backups !== undefined;
+  const { rotation, policy, gossipKeys, backups } = part.trust ?? {};
+  return [rotation?.abandoned, policy, gossipKeys, backups].some((field) => field !== undefined);
 }
 
 function changesTrust(part: Part): boolean {

@@ -57,6 +57,7 @@ export interface Authorization {
   /** The active policy. Do not cache it: revocations must take effect immediately. */
   readonly policy: Policy;
   readonly activeRules: ActiveRules;
+  readonly activeText: PolicyText;
   /** Reloads the files. On failure, rejects with CONFIG or FILE_PERMISSION and keeps the previous policy. */
   reload(): Promise<void>;
   /**
@@ -143,6 +144,9 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     },
     get activeRules() {
       return { digest: rules.policy.digest, refusal, hasAdmin: isAdministered };
+    },
+    get activeText() {
+      return rules.text;
     },
     reload,
     files: () =>

@@ -36,6 +36,7 @@ export async function allowAll(): Promise<Authorization> {
   return {
     policy,
     activeRules: { digest: policy.digest, refusal: undefined, hasAdmin: true },
+    activeText: text,
     reload: async () => undefined,
     files: async () => text,
     compile: () => Promise.reject(insecureModeError()),

@@ -221,6 +221,13 @@ function policyError(line: Line, reason: string): MokvError {
   });
 }
 
+/** The limit on a policy and model together, in a request or a log entry. Larger files can only be copied by hand. */
+export const policyBytesMax = 3 * 1024 * 1024;
+
+export function fitsInRequest(policy: string, model = ''): boolean {
+  return Buffer.byteLength(policy) + Buffer.byteLength(model) <= policyBytesMax;
+}
+
 /** The rules that were added and removed between two policies, for the audit log. */
 export function policyChange(before: string, after: string): AuditObject {
   const [old, current] = [rulesIn(before), rulesIn(after)];

@@ -35,6 +35,7 @@ export interface ClusterServiceOptions {
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'activeRules' | 'policy'>;
+  readonly shared: { status(): mokv.v1.ISharedState | null };
   readonly tls: () => TlsStatus;
   readonly usage: () => ResourceUsage;
   /** Returns the status of the node's CRLs, or undefined if it has none. */
@@ -242,6 +243,7 @@ function statusResponse(
     electionTimeoutMs: raft.electionTimeoutMs,
     ownElectionTimeoutMs: options.ownElectionTimeoutMs,
     accessRules: accessRulesFor(options, user),
+    sharedState: options.shared.status(),
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,
     backupCoverage: options.coverage.current ?? null,

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 
 const limits = {
   /** Maximum number of addresses per Join request. */
@@ -20,8 +20,8 @@ const limits = {
 const keyBytes: readonly number[] = [16, 24, 32];
 
 /** Implements the mokv.v1.Gossip admin service. */
-export function gossipRpcs(gossip: GossipOperations): Rpc[] {
-  return [...readOnlyRpcs(gossip), ...mutatingRpcs(gossip)];
+export function gossipRpcs(gossip: GossipOperations, keyChanges: KeyChanges): Rpc[] {
+  return [...readOnlyRpcs(gossip), ...mutatingRpcs(gossip, keyChanges)];
 }
 
 function readOnlyRpcs(gossip: GossipOperations): Rpc[] {
@@ -66,7 +66,7 @@ function readOnlyRpcs(gossip: GossipOperations): Rpc[] {
   ];
 }
 
-function mutatingRpcs(gossip: GossipOperations): Rpc[] {
+function mutatingRpcs(gossip: GossipOperations, keyChanges: KeyChanges): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     unary({
@@ -103,9 +103,12 @@ function mutatingRpcs(gossip: GossipOperations): Rpc[] {
         type: 'admin',
         objectOf: ({ operation, key }) => ({ operation, ...fingerprintOf(key) }),
       },
-      handle: async ({ operation, key }) => ({
-        answers: await gossip.keys(checkKeys(operation, key), key),
-      }),
+      handle: async ({ operation, key }, call) => {
+        const known = checkKeys(operation, key);
+        const query = () => gossip.keys(known, key);
+        if (known !== 'list') return keyChanges.run(query, call);
+        return { answers: await query(), shared: keyChanges.areShared() };
+      },
     }),
     unary({
       method: gossipService.sendEvent,
@@ -230,6 +233,16 @@ export interface GossipOperations {
    * Subscribes to gossip pool changes and returns an unsubscribe function. Calls `listener.ended` when the node stops.
    */
   subscribe(listener: PoolListener<PoolChange>): () => void;
+}
+
+/** Makes key changes reach the members that are down, on a managed node. Implemented in managed/shared-keys.ts. */
+export interface KeyChanges {
+  areShared(): boolean;
+  /** `change` must be safe to repeat. */
+  run(
+    change: () => Promise<mokv.v1.IKeyAnswer[]>,
+    call: Pick<ServedCall, 'identity' | 'deadline'>,
+  ): Promise<mokv.v1.IKeysResponse>;
 }
 
 export interface PoolMember {

@@ -1,5 +1,6 @@
 import type { CallStatus } from '../../../api/error-status.ts';
-import { clusterService } from '../../../api/services.ts';
+import { mokv } from '../../../api/gen/messages.js';
+import { clusterService, method } from '../../../api/services.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -16,6 +17,15 @@ import {
 } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 import type { Rpc } from './rpc.ts';
+
+/** Members call this method on each other (managed/key-exchange.ts). Clients cannot. */
+export const fetchKeysMethod = method(
+  '/mokv.v1.Gossip/FetchKeys',
+  mokv.v1.FetchKeysRequest,
+  mokv.v1.FetchKeysResponse,
+);
+
+const followerMethods: readonly string[] = [clusterService.status.path, fetchKeysMethod.path];
 
 /** Executes unary calls forwarded by other nodes, with the original caller's permissions. */
 export class ForwardedCalls {
@@ -45,7 +55,7 @@ export class ForwardedCalls {
   }
 
   /**
-   * Executes a forwarded call. If this node is a follower, it rejects every method except Status. `clusterId` is the
+   * Executes a forwarded call. If this node is a follower, it accepts only `followerMethods`. `clusterId` is the
    * forwarding node's cluster ID.
    */
   execute(
@@ -53,7 +63,7 @@ export class ForwardedCalls {
     clusterId: string | undefined,
     memory = this.#ownMemory,
   ): Promise<LeaderCallResult> {
-    if (!isLeader(this.#node) && call.method !== clusterService.status.path) {
+    if (!isLeader(this.#node) && !followerMethods.includes(call.method)) {
       return Promise.resolve(toFailureResult(notLeaderError(this.#node.leader)));
     }
     const handle = this.#methods.get(call.method);

@@ -58,7 +58,7 @@ export interface ForwardedCall {
   readonly retrySafety?: (() => RetrySafety) | undefined;
   /** Called before a write that may have been executed is sent again. */
   readonly onResend?: (() => void) | undefined;
-  /** Sends the call to this member instead of the leader. Followers accept only Status. */
+  /** Sends the call to this member instead of the leader. Followers accept only Status and FetchKeys. */
   readonly member?: Leader | undefined;
   /** Whether the client has stopped waiting for the response. */
   isCancelled(): boolean;

@@ -1,0 +1,61 @@
+import { readInstalledVersions, writeInstalledVersions } from '../managed/installed-versions.ts';
+import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../managed/key-exchange.ts';
+import { commitKeysRpc, keyChanges, sharedKeys } from '../managed/shared-keys.ts';
+import { sharedPolicy } from '../managed/shared-policy.ts';
+import { SharedState } from '../managed/shared-state.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Shutdown } from '../runtime/shutdown.ts';
+import type { AccessWriter } from '../server/administration/access-writer.ts';
+import type { KeyChanges } from '../server/administration/gossip-service.ts';
+import type { LeaderCalls } from '../server/grpc/leader-calls.ts';
+import type { Rpc } from '../server/grpc/rpc.ts';
+import type { NodeParts } from './node-parts.ts';
+
+const limits = {
+  /** For local edits and the other members' tags. A change in the log is noticed immediately. */
+  pollMs: 1000,
+} as const;
+
+export interface SharedStateServices {
+  readonly shared: SharedState;
+  readonly keyChanges: KeyChanges;
+  /** The methods that only other members may call. */
+  readonly peerRpcs: Rpc[];
+}
+
+/** Keeps a managed member's files in agreement with the cluster. On another node, this changes nothing. */
+export async function startSharedState(
+  shutdown: Shutdown,
+  parts: NodeParts & { readonly forwarding: LeaderCalls },
+  writer: AccessWriter | undefined,
+): Promise<SharedStateServices> {
+  const { config, node, gossip, audit, managed, certificates, forwarding: leaderCalls } = parts;
+  const exchange = { node, managed, gossip, leaderCalls };
+  const shared = new SharedState({
+    ...parts,
+    writer,
+    items: {
+      policy: sharedPolicy(parts.authorization, audit),
+      gossipKeys: sharedKeys(gossip, (fingerprints) => fetchKeys(exchange, fingerprints), audit),
+    },
+    installed: config.managed ? await readInstalledVersions(managed.directory) : {},
+    saveInstalled: (versions) => writeInstalledVersions(managed.directory, versions),
+  });
+  if (config.managed !== undefined) {
+    const recoverKeys = createKeyRecovery(exchange, shared);
+    const poll = (): void => {
+      if (!gossip.isOpen) return;
+      shared.poll();
+      recoverKeys();
+    };
+    const timer = new Interval(poll, limits.pollMs).unref();
+    shutdown.add(() => timer.close());
+    shutdown.add(parts.changes.followTrust(poll));
+  }
+  const authorities = () => certificates?.peer.content.authorities ?? [];
+  return {
+    shared,
+    keyChanges: keyChanges({ node, shared, gossip, leaderCalls }),
+    peerRpcs: writer ? [commitKeysRpc(writer), fetchKeysRpc(exchange, shared, authorities)] : [],
+  };
+}
