@@ -185,12 +185,9 @@ export function inheritTrust(
   if (!withUsers) return toTrustMessage({ ...noTrust, revocations, backups });
   const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
   // A recovered node keeps its files, so it must be able to bring them up to date.
-  return toTrustMessage({
-    ...trust,
-    invitations: noTrust.invitations,
-    pendingVoters: [],
-    formerClusterIds,
-  });
+  const { rotation, policy, gossipKeys } = trust;
+  const files = { rotation, policy, gossipKeys };
+  return toTrustMessage({ ...withoutMembership(trust), ...files, formerClusterIds });
 }
 
 /**
