@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -101,6 +101,49 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     expect(await readAll('ca.pem')).toEqual(before);
   });
 
+  it('warns that a copy of the CA starts a separate rotation', async () => {
+    const copy = await mkdtemp(join(directory, 'copy-'));
+    for (const name of ['ca.pem', 'ca-key.pem']) await copyFile(file(n1, name), join(copy, name));
+    expect(await run(n1, `cert rotate-ca trust --dir ${copy}`)).toMatchObject(
+      failure(0, 'a separate rotation'),
+    );
+    await rm(copy, { recursive: true });
+  });
+
+  it('lets a member that missed trust accept new files, and can be canceled', async () => {
+    const before = await readAll('ca.pem');
+    await n3.end('SIGKILL');
+    await mustRun(n1, 'cert rotate-ca trust --force');
+    const key = await readFile(file(n1, 'rotation/new-key.pem'), 'utf8');
+    await mustRun(n1, `user add eve --read a/ --out ${directory}/eve`);
+    await n3.start();
+    await until('doctor to name n3', async () => {
+      const { stdout } = await run(n1, 'doctor');
+      return (
+        /n3 has not applied.*\n.*key.*\n.*on n1: mokv cert rotate-ca trust/.exec(stdout) ??
+        undefined
+      );
+    });
+    await mustRun(n1, 'leader transfer n3');
+    expect(await runWith('eve', 'list a/')).toMatchObject({ exit: 0 });
+    expect(await run(n1, `user issue eve --out ${directory}/eve2`)).toMatchObject(
+      failure(0, "the leader n3 lacks the new CA's key"),
+    );
+    expect(await findKey(key)).toHaveLength(2);
+    await mustRun(n1, 'cert rotate-ca trust');
+    expect(await mustRun(n1, 'doctor')).toContain('the last step was trust');
+
+    expect(await run(n1, 'cert rotate-ca cancel')).toMatchObject(
+      failure(2, 'from the new CA: eve'),
+    );
+    expect(await mustRun(n1, 'cert rotate-ca cancel -y')).toMatch(
+      /no longer work: eve \(certificate \w+\)\n/,
+    );
+    expect([await readAll('ca.pem'), await findKey(key)]).toEqual([before, []]);
+    expect(await runWith('eve2', 'list a/')).toMatchObject({ exit: 0 });
+    await mustRun(n1, 'user remove eve -y');
+  });
+
   it('cancels invitations, and settles on one CA after interrupted and concurrent attempts', async () => {
     await mustRun(n1, invite());
     const { certificatePem: certificate, keyPem: key } = await createNextAuthority('', new Date());
@@ -111,7 +154,6 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     await install();
     await expect(advance('drop')).rejects.toThrow('not the next step');
     expect(await mustRun(n2, 'invite list -o name')).toBe('');
-    expect(await run(n2, invite())).toMatchObject(failure(4, 'during a CA rotation'));
     expect(await run(n2, 'cert rotate-ca')).toMatchObject(failure(8, 'trust did not finish'));
     expect(await run(n2, 'cert rotate-ca issue')).toMatchObject(failure(2, 'trust did not finish'));
 
@@ -124,6 +166,22 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     expect(await findKey(key)).toEqual([]);
   });
 
+  it('replaces a member in the middle of the rotation', async () => {
+    const names = await readdir(file(n3, 'rotation'));
+    await n3.end('SIGKILL');
+    await rm(file(n3, 'rotation'), { recursive: true });
+    const token = await until(
+      'an invitation',
+      async () => (await run(n1, `${invite()} --replace n3`)).stdout.trim() || undefined,
+    );
+    n3 = n3.with('--join', token);
+    nodes[2] = n3;
+    await n3.start();
+    expect(await readdir(file(n3, 'rotation'))).toEqual(names);
+    expect((await stat(file(n3, 'rotation/new-key.pem'))).mode & 0o077).toBe(0);
+    await mustRun(n1, 'wait --nodes 3');
+  });
+
   it('issues node certificates only once the users have new files', async () => {
     expect(await run(n3, 'cert rotate-ca issue')).toMatchObject(
       failure(2, 'lack the new CA: ann, ci'),
@@ -132,17 +190,25 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     await runWith('ann', `user issue ci --credential token --out ${directory}/ci2`);
     await mustRun(n2, `user add bob --read a/ --out ${directory}/bob`);
     expect(await runWith('ann2', 'user list')).toMatchObject({ exit: 0 });
-    for (const node of [n3, n1]) {
-      const result = JSON.parse(await mustRun(node, 'cert rotate-ca issue -j'));
-      expect(result).toMatchObject({ step: 'issue', outdated_users: [] });
-    }
+    const [oldCertificate] = JSON.parse(
+      await mustRun(n1, 'cert rotate-ca -j'),
+    ).outdated_credentials;
+    await mustRun(n1, `cert revoke ${oldCertificate.id}`);
+    const issued = await run(n3, 'cert rotate-ca issue');
+    expect(issued).toMatchObject(failure(0, 'hold these credentials: ci (token'));
+    expect(JSON.parse(await mustRun(n1, 'cert rotate-ca issue -j'))).toMatchObject({
+      step: 'issue',
+      outdated_users: [],
+      outdated_credentials: [{ user: 'ci', type: 'token' }],
+    });
     expect(await runWith('ci', 'list a/')).toMatchObject(failure(6, 'is not trusted'));
   });
 
   it('is blocked by a member that is down, which catches up after being skipped', async () => {
     await n3.end('SIGKILL');
     expect(await run(n2, 'cert rotate-ca drop')).toMatchObject(failure(8, 'n3 does not answer'));
-    expect(await findKey(oldKey)).toHaveLength(3);
+    // n3 has another copy among the files that its replacement set aside.
+    expect(await findKey(oldKey)).toHaveLength(4);
     expect(await run(n2, 'cert rotate-ca drop --force')).toMatchObject(failure(0, 'skipped n3'));
     await n3.start();
     await until(

@@ -202,7 +202,9 @@ describe('the operator of a three-node gossip cluster', () => {
         evidence: expect.stringContaining('1 of 2 voters in contact, 2 needed; unreachable: n2'),
         code: 'no-leader',
         subjects: [],
-        remedy: expect.stringMatching(/^restart n2 with --bootstrap=false; .*mokv data recover$/),
+        remedy: expect.stringMatching(
+          /on n2; .* start it with --bootstrap=false; .*mokv data recover$/,
+        ),
       },
     });
     expect(await nodes[0].run(['leave', '-y', '--timeout', '2s'])).toMatchObject({ code: 6 });

@@ -4467,6 +4467,9 @@ export namespace mokv {
             /** StatusResponse caKeyWarning */
             caKeyWarning?: (string|null);
 
+            /** StatusResponse rotation */
+            rotation?: (mokv.v1.IRotationProgress|null);
+
             /** StatusResponse sharedState */
             sharedState?: (mokv.v1.ISharedState|null);
         }
@@ -4642,6 +4645,9 @@ export namespace mokv {
             /** StatusResponse caKeyWarning. */
             public caKeyWarning: string;
 
+            /** StatusResponse rotation. */
+            public rotation?: (mokv.v1.IRotationProgress|null);
+
             /** StatusResponse sharedState. */
             public sharedState?: (mokv.v1.ISharedState|null);
 
@@ -4774,6 +4780,63 @@ export namespace mokv {
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState.Copy;
             }
+        }
+
+        /** Properties of a RotationProgress. */
+        interface IRotationProgress {
+
+            /** RotationProgress step */
+            step?: (string|null);
+
+            /** RotationProgress newFingerprint */
+            newFingerprint?: (string|null);
+
+            /** RotationProgress failure */
+            failure?: (string|null);
+        }
+
+        /** Represents a RotationProgress. */
+        class RotationProgress implements IRotationProgress {
+
+            /**
+             * Constructs a new RotationProgress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRotationProgress);
+
+            /** RotationProgress step. */
+            public step: string;
+
+            /** RotationProgress newFingerprint. */
+            public newFingerprint: string;
+
+            /** RotationProgress failure. */
+            public failure: string;
+
+            /**
+             * Creates a new RotationProgress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RotationProgress instance
+             */
+            public static create(properties?: mokv.v1.IRotationProgress): mokv.v1.RotationProgress;
+
+            /**
+             * Encodes the specified RotationProgress message. Does not implicitly {@link mokv.v1.RotationProgress.verify|verify} messages.
+             * @param message RotationProgress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRotationProgress, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RotationProgress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RotationProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationProgress;
         }
 
         /** Properties of a GossipKeys. */
@@ -12009,6 +12072,9 @@ export namespace mokv {
             /** RedeemInvitationResponse auditWrites */
             auditWrites?: (string[]|null);
 
+            /** RedeemInvitationResponse rotationFiles */
+            rotationFiles?: ({ [k: string]: Uint8Array }|null);
+
             /** RedeemInvitationResponse installed */
             installed?: (Uint8Array|null);
         }
@@ -12054,6 +12120,9 @@ export namespace mokv {
 
             /** RedeemInvitationResponse auditWrites. */
             public auditWrites: string[];
+
+            /** RedeemInvitationResponse rotationFiles. */
+            public rotationFiles: { [k: string]: Uint8Array };
 
             /** RedeemInvitationResponse installed. */
             public installed: Uint8Array;

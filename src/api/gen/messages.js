@@ -11494,6 +11494,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IBackupCoverage|null} [backupCoverage] StatusResponse backupCoverage
              * @property {mokv.v1.IAuditedPrefixes|null} [auditedPrefixes] StatusResponse auditedPrefixes
              * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
+             * @property {mokv.v1.IRotationProgress|null} [rotation] StatusResponse rotation
              * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
              */
 
@@ -11950,6 +11951,14 @@ export const mokv = $root.mokv = (() => {
             StatusResponse.prototype.caKeyWarning = "";
 
             /**
+             * StatusResponse rotation.
+             * @member {mokv.v1.IRotationProgress|null|undefined} rotation
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.rotation = null;
+
+            /**
              * StatusResponse sharedState.
              * @member {mokv.v1.ISharedState|null|undefined} sharedState
              * @memberof mokv.v1.StatusResponse
@@ -12149,6 +12158,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.BackupCoverage.encode(message.backupCoverage, writer.uint32(/* id 58, wireType 2 =*/466).fork(), q + 1).ldelim();
                 if (message.auditedPrefixes != null && Object.hasOwnProperty.call(message, "auditedPrefixes"))
                     $root.mokv.v1.AuditedPrefixes.encode(message.auditedPrefixes, writer.uint32(/* id 59, wireType 2 =*/474).fork(), q + 1).ldelim();
+                if (message.rotation != null && Object.hasOwnProperty.call(message, "rotation"))
+                    $root.mokv.v1.RotationProgress.encode(message.rotation, writer.uint32(/* id 60, wireType 2 =*/482).fork(), q + 1).ldelim();
                 if (message.caKeyWarning != null && Object.hasOwnProperty.call(message, "caKeyWarning"))
                     writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
                 return writer;
@@ -12412,6 +12423,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 62: {
                             message.caKeyWarning = reader.string();
+                            break;
+                        }
+                    case 60: {
+                            message.rotation = $root.mokv.v1.RotationProgress.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 57: {
@@ -12700,6 +12715,155 @@ export const mokv = $root.mokv = (() => {
             })();
 
             return SharedState;
+        })();
+
+        v1.RotationProgress = (function() {
+
+            /**
+             * Properties of a RotationProgress.
+             * @memberof mokv.v1
+             * @interface IRotationProgress
+             * @property {string|null} [step] RotationProgress step
+             * @property {string|null} [newFingerprint] RotationProgress newFingerprint
+             * @property {string|null} [failure] RotationProgress failure
+             */
+
+            /**
+             * Constructs a new RotationProgress.
+             * @memberof mokv.v1
+             * @classdesc Represents a RotationProgress.
+             * @implements IRotationProgress
+             * @constructor
+             * @param {mokv.v1.IRotationProgress=} [properties] Properties to set
+             */
+            function RotationProgress(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RotationProgress step.
+             * @member {string} step
+             * @memberof mokv.v1.RotationProgress
+             * @instance
+             */
+            RotationProgress.prototype.step = "";
+
+            /**
+             * RotationProgress newFingerprint.
+             * @member {string} newFingerprint
+             * @memberof mokv.v1.RotationProgress
+             * @instance
+             */
+            RotationProgress.prototype.newFingerprint = "";
+
+            /**
+             * RotationProgress failure.
+             * @member {string} failure
+             * @memberof mokv.v1.RotationProgress
+             * @instance
+             */
+            RotationProgress.prototype.failure = "";
+
+            /**
+             * Creates a new RotationProgress instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RotationProgress
+             * @static
+             * @param {mokv.v1.IRotationProgress=} [properties] Properties to set
+             * @returns {mokv.v1.RotationProgress} RotationProgress instance
+             */
+            RotationProgress.create = function create(properties) {
+                return new RotationProgress(properties);
+            };
+
+            /**
+             * Encodes the specified RotationProgress message. Does not implicitly {@link mokv.v1.RotationProgress.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RotationProgress
+             * @static
+             * @param {mokv.v1.IRotationProgress} message RotationProgress message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RotationProgress.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.step);
+                if (message.newFingerprint != null && Object.hasOwnProperty.call(message, "newFingerprint"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.newFingerprint);
+                if (message.failure != null && Object.hasOwnProperty.call(message, "failure"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.failure);
+                return writer;
+            };
+
+            /**
+             * Decodes a RotationProgress message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RotationProgress
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RotationProgress} RotationProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RotationProgress.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RotationProgress();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.step = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.newFingerprint = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.failure = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RotationProgress;
         })();
 
         v1.GossipKeys = (function() {
@@ -31972,6 +32136,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [isMember] RedeemInvitationResponse isMember
              * @property {Array.<string>|null} [auditReads] RedeemInvitationResponse auditReads
              * @property {Array.<string>|null} [auditWrites] RedeemInvitationResponse auditWrites
+             * @property {Object.<string,Uint8Array>|null} [rotationFiles] RedeemInvitationResponse rotationFiles
              * @property {Uint8Array|null} [installed] RedeemInvitationResponse installed
              */
 
@@ -31988,6 +32153,7 @@ export const mokv = $root.mokv = (() => {
                 this.settings = {};
                 this.auditReads = [];
                 this.auditWrites = [];
+                this.rotationFiles = {};
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -32083,6 +32249,14 @@ export const mokv = $root.mokv = (() => {
             RedeemInvitationResponse.prototype.auditWrites = $util.emptyArray;
 
             /**
+             * RedeemInvitationResponse rotationFiles.
+             * @member {Object.<string,Uint8Array>} rotationFiles
+             * @memberof mokv.v1.RedeemInvitationResponse
+             * @instance
+             */
+            RedeemInvitationResponse.prototype.rotationFiles = $util.emptyObject;
+
+            /**
              * RedeemInvitationResponse installed.
              * @member {Uint8Array} installed
              * @memberof mokv.v1.RedeemInvitationResponse
@@ -32144,6 +32318,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.auditWrites != null && message.auditWrites.length)
                     for (let i = 0; i < message.auditWrites.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.auditWrites[i]);
+                if (message.rotationFiles != null && Object.hasOwnProperty.call(message, "rotationFiles"))
+                    for (let keys = Object.keys(message.rotationFiles), i = 0; i < keys.length; ++i)
+                        writer.uint32(/* id 15, wireType 2 =*/122).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).bytes(message.rotationFiles[keys[i]]).ldelim();
                 if (message.installed != null && Object.hasOwnProperty.call(message, "installed"))
                     writer.uint32(/* id 16, wireType 2 =*/130).bytes(message.installed);
                 return writer;
@@ -32258,6 +32435,37 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.auditWrites && message.auditWrites.length))
                                 message.auditWrites = [];
                             message.auditWrites.push(reader.string());
+                            break;
+                        }
+                    case 15: {
+                            if (message.rotationFiles === $util.emptyObject)
+                                message.rotationFiles = {};
+                            let end2 = reader.uint32() + reader.pos;
+                            if (end2 > reader.len)
+                                throw RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = [];
+                            while (reader.pos < end2) {
+                                let tag2 = reader.uint32();
+                                switch (tag2 >>> 3) {
+                                case 1:
+                                    key = reader.string();
+                                    break;
+                                case 2:
+                                    value = reader.bytes();
+                                    break;
+                                default:
+                                    reader.skipType(tag2 & 7, long);
+                                    break;
+                                }
+                            }
+                            if (reader.pos !== end2)
+                                throw RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.rotationFiles, key);
+                            message.rotationFiles[key] = value;
                             break;
                         }
                     case 16: {

@@ -9,6 +9,7 @@ import { clusterVersionFindings, configurationFindings } from './findings/config
 import { contentsFindings } from './findings/contents.ts';
 import { gossipFindings } from './findings/gossip.ts';
 import { memberFindings, quorumFindings } from './findings/replication.ts';
+import { rotationFindings } from './findings/rotation.ts';
 import { isVoter, memberRecords } from './members.ts';
 
 /** Findings of equal severity are reported in this order, which puts causes before their effects. */
@@ -24,6 +25,7 @@ const rules = [
   clockFindings,
   accessFindings,
   certificateFindings,
+  rotationFindings,
   backupFindings,
 ];
 

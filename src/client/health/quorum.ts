@@ -29,6 +29,14 @@ export function isToleranceKnown(facts: HealthContext): boolean {
   return !isLeaderUnreachable(facts) && facts.quorum.failureTolerance < 0;
 }
 
+/**
+ * Whether the status comes from a leader that reaches a quorum. Otherwise the reporting node may be the one that is cut
+ * off, and the members that it misses may be the quorum, so no fix may tell the operator to stop or restart them.
+ */
+export function speaksForQuorum({ status, quorum }: HealthContext): boolean {
+  return status.role === 'leader' && quorum.inContact >= quorum.needed;
+}
+
 /** Explains why invited nodes do not vote yet. Empty if there are none. */
 export function promotionNotes({ members, quorum }: HealthContext): string[] {
   const ids = idsOf(members.filter((member) => member.awaits_promotion));

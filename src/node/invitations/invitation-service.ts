@@ -7,8 +7,10 @@ import {
   isInvitationId,
 } from '../../api/invitation-token.ts';
 import type { LoadedAuthority } from '../../pki/authority.ts';
+import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { isNotLeaderError, notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import { checkNodeName, invitationName, isNodeName } from '../../shared/cluster/names.ts';
+import { isRotating } from '../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
@@ -87,9 +89,10 @@ export class InvitationService {
     };
     await managed.remember();
     await this.#writer.commit(({ subjects: { trust }, timeMs }) => {
-      // The rotation may not have reached this node's files yet.
-      const rotation = latestRotation(trust, authority.certificate);
-      if (rotation !== undefined && rotation.step !== 'drop') throw rotatingError();
+      // An older node would ignore the rotation's files.
+      const isShared = this.#writer.clusterVersion >= clusterVersions.sharedState;
+      if (!isShared && isRotating(latestRotation(trust, authority.certificate)?.step))
+        throw rotatingError('until every member runs this version of mokv');
       const removeInvitations = makeRoom([...trust.invitations.values()], timeMs);
       return { trust: { invitations: [invitation], removeInvitations } };
     });
@@ -192,20 +195,27 @@ export class InvitationService {
   }
 
   async #requireAuthority(): Promise<LoadedAuthority> {
-    const { managed } = this.#parts;
+    const { managed, node } = this.#parts;
     this.#requireLeader();
     const authority = await managed.requireAuthority();
     const { readRotation } = await import('../../pki/ca-directory.ts');
-    if (await withConfigurationFile(managed.directory, () => readRotation(managed.directory)))
-      throw rotatingError();
+    const local = await withConfigurationFile(managed.directory, () =>
+      readRotation(managed.directory),
+    );
+    if (local && `${local.new}` !== node.subjects.trust.rotation?.certificate)
+      throw rotatingError('that was started offline');
     return authority;
   }
 }
 
-function rotatingError(): MokvError {
-  return new MokvError('CONDITION_FAILED', 'nodes cannot be invited during a CA rotation', {
-    hint: "finish the rotation first; 'mokv cert rotate-ca' on a member shows the next step",
-  });
+function rotatingError(detail: string): MokvError {
+  return new MokvError(
+    'CONDITION_FAILED',
+    `nodes cannot be invited during a CA rotation ${detail}`,
+    {
+      hint: "finish the rotation first; 'mokv cert rotate-ca' on a member shows the next step",
+    },
+  );
 }
 
 async function issueInvitation(

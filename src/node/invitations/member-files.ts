@@ -8,6 +8,7 @@ import { inheritedState } from '../managed/shared-policy.ts';
 import type { SharedState } from '../managed/shared-state.ts';
 import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { Authorization } from '../server/access/authorization.ts';
+import { exists } from '../storage/directory.ts';
 
 /** The files that an invited node receives, by their field in the response. */
 export const memberFileNames = {
@@ -19,6 +20,15 @@ export const memberFileNames = {
   crl: 'crl.pem',
   installed: installedFileName,
 } as const;
+
+/** The files of a CA rotation in progress, which an invited node also receives. */
+export const rotationFileNames = [
+  'old.pem',
+  'old-key.pem',
+  'new.pem',
+  'new-key.pem',
+  'trusted',
+].map((name) => `rotation/${name}`);
 
 /** Settings that a new node takes from the leader, unless it has its own values. */
 export const sharedKeys = [
@@ -55,12 +65,12 @@ export async function readMemberFiles(
       : configuration[key] !== configKeys[key].default,
   );
   return {
-    ca: await read(join(directory, memberFileNames.ca)),
-    caKey: await read(join(directory, memberFileNames.caKey)),
+    ...(await withConfigurationFile(directory, () =>
+      readAuthorityFiles(directory, security?.crlFile),
+    )),
     policy: Buffer.from(policy),
     model: Buffer.from(model),
     gossipKeys: await read(gossipKeyFile),
-    crl: await read(security?.crlFile),
     installed: inherited ? Buffer.from(JSON.stringify(inherited.installed)) : null,
     settings: Object.fromEntries(changed.map((key) => [key, configuration[key] ?? ''])),
     auditReads: [...audit.reads],
@@ -71,4 +81,18 @@ export async function readMemberFiles(
 async function read(path: string | undefined): Promise<Buffer | null> {
   if (path === undefined) return null;
   return (await withConfigurationFile(path, () => readSmallFile(path))).bytes;
+}
+
+/** Read together, so that a rotation step cannot fall between them. */
+async function readAuthorityFiles(directory: string, crlFile: string | undefined) {
+  const readOwn = async (name: string) => (await readSmallFile(join(directory, name))).bytes;
+  const rotationFiles: Record<string, Buffer> = {};
+  for (const name of rotationFileNames)
+    if (await exists(join(directory, name))) rotationFiles[name] = await readOwn(name);
+  return {
+    ca: await readOwn(memberFileNames.ca),
+    caKey: await readOwn(memberFileNames.caKey),
+    crl: crlFile === undefined ? null : (await readSmallFile(crlFile)).bytes,
+    rotationFiles,
+  };
 }

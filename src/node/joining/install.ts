@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { makePrivateDirectory } from '../../pki/private-file.ts';
 import { rethrowFileError } from '../../shared/files/file-error.ts';
 import { privateMode, replaceFiles } from '../../shared/files/replace-files.ts';
 import { writeManagedFile } from '../config/managed-file.ts';
@@ -6,8 +7,6 @@ import { type Installation, removeJoinFile } from '../invitations/join-file.ts';
 import { memberFileNames } from '../invitations/member-files.ts';
 import { exists } from '../storage/directory.ts';
 import { asidePath, dataParts, setAside } from '../storage/set-aside.ts';
-
-const secretNames: readonly string[] = [memberFileNames.caKey, memberFileNames.gossipKeys];
 
 /**
  * Puts the cluster's files in place, and resolves with the directories that hold the previous ones. Idempotent, so it
@@ -23,11 +22,12 @@ export async function install(
   // The labels differ, because cert-dir may also be the data directory.
   if (aside.files.length > 0)
     moved.push(await moveOnce(certDir, certificatesLabel(label), aside.files));
+  for (const name of Object.keys(files)) await makePrivateDirectory(dirname(join(certDir, name)));
   await replaceFiles(
     ...Object.entries(files).map(([name, base64]) => ({
       path: join(certDir, name),
       content: Buffer.from(base64, 'base64'),
-      mode: secretNames.includes(name) ? privateMode : 0o644,
+      mode: name.endsWith('-key.pem') || name === memberFileNames.gossipKeys ? privateMode : 0o644,
       suffix: '.tmp',
     })),
   );

@@ -11,7 +11,7 @@ import {
   removeJoinFile,
   writeJoinFile,
 } from '../invitations/join-file.ts';
-import { memberFileNames, sharedKeys } from '../invitations/member-files.ts';
+import { memberFileNames, rotationFileNames, sharedKeys } from '../invitations/member-files.ts';
 import { checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { findFreeLabel, install } from './install.ts';
 import {
@@ -132,6 +132,9 @@ async function toInstallation(
   const files = fields
     .filter((field) => response[field].length > 0 || field === 'policy')
     .map((field) => [memberFileNames[field], Buffer.from(response[field]).toString('base64')]);
+  const rotationFiles = Object.entries(response.rotationFiles)
+    .filter(([name]) => rotationFileNames.includes(name))
+    .map(([name, bytes]) => [name, Buffer.from(bytes).toString('base64')]);
   // A newer leader may send settings that this version does not know.
   const shared = Object.entries(response.settings).filter(([key]) =>
     sharedKeys.some((known) => known === key),
@@ -143,7 +146,7 @@ async function toInstallation(
       files: previous.files,
       dataDir: movesData ? dataDir : undefined,
     },
-    files: Object.fromEntries(files),
+    files: Object.fromEntries([...files, ...rotationFiles]),
     managed: {
       settings: {
         ...Object.fromEntries(shared),

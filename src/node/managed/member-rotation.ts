@@ -1,4 +1,4 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { mokv } from '../../api/gen/messages.js';
@@ -42,6 +42,7 @@ export class MemberRotation implements RotatingMember {
   readonly #task = new RepeatedTask(() => this.catchUp().then(() => limits.checkMs), 0);
   #applied: ClusterRotation | undefined;
   #loggedFailure = '';
+  #progress: mokv.v1.IRotationProgress | null = null;
 
   constructor(options: MemberRotationOptions) {
     this.#options = options;
@@ -50,6 +51,11 @@ export class MemberRotation implements RotatingMember {
 
   close(): void {
     this.#task.close();
+  }
+
+  /** The outcome of the last attempt to apply a step. */
+  get progress(): mokv.v1.IRotationProgress | null {
+    return this.#progress;
   }
 
   async readSigner(): Promise<X509Certificate> {
@@ -121,9 +127,20 @@ export class MemberRotation implements RotatingMember {
     });
   }
 
-  /** Activates the files after each action, so that the node has new certificates before it drops the old CA. */
   async #apply(rotation: ClusterRotation | undefined, keyPem = ''): Promise<void> {
     if (rotation === undefined || rotation === this.#applied) return;
+    const { fingerprint256: newFingerprint } = new X509Certificate(rotation.certificate);
+    const progress = { step: rotation.step, newFingerprint };
+    await this.#performActions(rotation, keyPem).catch((error: unknown) => {
+      this.#progress = { ...progress, failure: messageOf(error) };
+      throw error;
+    });
+    this.#progress = progress;
+    this.#applied = rotation;
+  }
+
+  /** Activates the files after each action, so that the node has new certificates before it drops the old CA. */
+  async #performActions(rotation: ClusterRotation, keyPem: string): Promise<void> {
     const { managed, revocations } = this.#options;
     const { directory } = managed;
     const { performRotationAction, readLocalAuthorities } = await import('./rotation-files.ts');
@@ -138,7 +155,6 @@ export class MemberRotation implements RotatingMember {
       });
       await managed.renew();
     } while (last !== undefined);
-    this.#applied = rotation;
   }
 }
 

@@ -121,7 +121,7 @@ export async function startServices(
       }),
       ...clusterRpcs({
         ...options,
-        ...statusSources(options, users),
+        ...statusSources(options, users, rotation),
         usage,
         coverage,
         shared: sharing.shared,
@@ -191,11 +191,11 @@ function observeNode(
   metrics.register(state);
 }
 
-function statusSources(options: StartServicesOptions, users: ClusterUsers | undefined) {
+function statusSources(options: StartServicesOptions, users: ClusterUsers | undefined, rotation: MemberRotation) {
   const { config, audit, authorization, forwarding } = options;
   return {
     leaderCalls: forwarding,
-    tls: () => tlsStatusOf(options),
+    tls: () => ({ ...tlsStatusOf(options), rotation: rotation.progress }),
     revocations: () => revocationsOf(options),
     ownElectionTimeoutMs: config.electionTimeoutMs,
     auditFailure: () => audit.failure,

@@ -14,6 +14,8 @@ export const distributing = 'distribute';
 /** Calls off a rotation before `issue`. It is also the state of a managed cluster until the next rotation. */
 export const canceled = 'cancel';
 
+export type RotationCommand = RotationStep | typeof canceled;
+
 export function isRotating(last: string | undefined): boolean {
   return last === distributing || last === 'trust' || last === 'issue';
 }
@@ -28,13 +30,18 @@ export function nextRotationStep(last: string | undefined): RotationStep {
   return last === 'issue' ? 'drop' : 'trust';
 }
 
-/** Throws CONFIG unless `step` follows or repeats the last step. */
-export function checkStepOrder(step: RotationStep, last: string | undefined): void {
+/** Throws CONFIG unless `step` follows, repeats or cancels the last step. */
+export function checkStepOrder(step: RotationCommand, last: string | undefined): void {
   const next = nextRotationStep(last);
   if (step === next || step === last) return;
+  if (step === canceled && (last === distributing || last === 'trust')) return;
   const idle = last === distributing ? 'trust did not finish' : 'no CA rotation is in progress';
   const state = next === 'trust' ? idle : `the last step was ${last}`;
-  throw new MokvError('CONFIG', `${step} is not the next step: ${state}`, {
+  const problem =
+    step === canceled
+      ? 'only a rotation before issue can be canceled'
+      : `${step} is not the next step`;
+  throw new MokvError('CONFIG', `${problem}: ${state}`, {
     hint: `mokv cert rotate-ca ${next}`,
   });
 }

@@ -8,6 +8,7 @@ import type { Sourced } from '../../../client/contexts/resolve-security.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { readUserAuthority } from '../../../pki/ca-directory.ts';
+import { canceled } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { type PemCertificate, parseCertificates } from '../../../shared/formats/pem.ts';
@@ -144,6 +145,8 @@ async function applyRotation(
     if (rotation.code === 'CONDITION_FAILED') return own;
     throw rotation;
   }
+  if (rotation.step === canceled)
+    return own.filter(({ certificate }) => `${certificate}` !== rotation.certificate);
   if (rotation.trustedMs === 0) return own;
   const next = parseCertificates({
     name: 'the new CA',

@@ -164,6 +164,16 @@ describe('mokv cert rotate-ca', () => {
     expect(await readdir(directory)).not.toContain('rotation');
   });
 
+  it('can be canceled before issue', async () => {
+    const [before, names] = [await trusted(), await readdir(directory)];
+    expect(await rotate('cancel')).toMatchObject({ exit: 2 });
+    await rotate('trust');
+    expect(await rotate('cancel')).toMatchObject({ exit: 0 });
+    expect([`${await trusted()}`, await readdir(directory)]).toEqual([`${before}`, names]);
+    for (const step of ['trust', 'issue']) await rotate(step);
+    expect((await rotate('cancel')).stderr).toContain('the last step was issue');
+  });
+
   it('works without the old CA key on request', async () => {
     await rm(path('ca-key.pem'));
     expect((await cert('rotate-ca', 'trust')).stderr).toContain('not a CA directory');

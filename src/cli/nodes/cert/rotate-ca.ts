@@ -1,8 +1,10 @@
 import { isRemembering, readManagedFile } from '../../../node/config/managed-file.ts';
 import { readRotation } from '../../../pki/ca-directory.ts';
+import { listNodeDirectories } from '../../../pki/node-directories.ts';
 import {
+  canceled,
   distributing,
-  type RotationStep,
+  type RotationCommand,
   rotationSteps,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -13,10 +15,15 @@ import { orFailure, wrapError } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { resolveCertDir } from './directory.ts';
 import { rotateCluster, showClusterProgress } from './rotate-cluster.ts';
-import { rotateOffline, showOfflineProgress } from './rotate-offline.ts';
+import {
+  cancelOffline,
+  confirmSeparateRotation,
+  rotateOffline,
+  showOfflineProgress,
+} from './rotate-offline.ts';
 import { type Survey, surveyMembers } from './rotation-members.ts';
 import { type RotateRun, rotateFlags, withDefaultIdentity } from './rotation-options.ts';
-import { formatUsers, readOutdatedUsers, reissueCommand } from './rotation-users.ts';
+import { formatUsers, outdatedUsers, readCredentials, reissueCommand } from './rotation-users.ts';
 
 export const rotateCaCommand = defineCommand({
   sentence: 'Rotate to a new CA in three steps, or show the progress.',
@@ -36,8 +43,8 @@ export const rotateCaCommand = defineCommand({
   arguments: [
     argument(
       '[step]',
-      'rotation step: trust both CAs, issue certificates from the new CA, or drop the old CA',
-    ).choices(rotationSteps),
+      'rotation step: trust both CAs, issue certificates from the new CA, drop the old CA, or cancel before issue',
+    ).choices([...rotationSteps, canceled]),
   ],
   flags: rotateFlags,
   timeout: '10s',
@@ -54,7 +61,7 @@ export const rotateCaCommand = defineCommand({
     });
     return z.object({
       step: z
-        .enum([...rotationSteps, 'none'])
+        .enum([...rotationSteps, canceled, 'none'])
         .describe('last step completed in the cluster or the certificate directory'),
       made: z.array(z.string()),
       nodes: z
@@ -64,12 +71,25 @@ export const rotateCaCommand = defineCommand({
         .array(z.string())
         .optional()
         .describe('users who need a new access file; omitted for an offline rotation'),
+      outdated_credentials: z
+        .array(
+          z.object({
+            user: z.string(),
+            type: z.enum(['certificate', 'token']),
+            id: z.string().describe('certificate serial number or token ID'),
+            note: z.string(),
+          }),
+        )
+        .optional()
+        .describe(
+          'valid credentials whose access files need replacing; omitted for an offline rotation',
+        ),
     });
   },
   action: rotateCa,
 });
 
-async function rotateCa(run: RotateRun, step: RotationStep | undefined): Promise<void> {
+async function rotateCa(run: RotateRun, step: RotationCommand | undefined): Promise<void> {
   const directory = resolveCertDir(run);
   const managed = run.options.offline ? undefined : await readManagedFile(directory);
   // Before `mokv init` or an invitation, the directory may be shared by several nodes, or serve as an offline CA.
@@ -82,6 +102,11 @@ async function rotateCa(run: RotateRun, step: RotationStep | undefined): Promise
         : showClusterProgress(asRoot, directory, survey);
   }
   if (step === undefined) return showOfflineProgress(run, directory);
+  if (step === canceled) return cancelOffline(run, directory);
+  // A trial node's own directory is no copy of its CA, unless it also serves other nodes.
+  const isCopy = !managed || (await listNodeDirectories(directory)).length > 0;
+  if (step === 'trust' && isCopy && !run.options.offline)
+    await confirmSeparateRotation(run, directory);
   await rotateOffline(run, directory, step);
   if (managed && step === 'trust') await orFailure(warnAboutAccessFiles(run, directory));
 }
@@ -108,7 +133,9 @@ async function findCluster(
 }
 
 async function warnAboutAccessFiles(run: RotateRun, directory: string): Promise<void> {
-  const users = await readOutdatedUsers(await withDefaultIdentity(run, directory), undefined);
+  const users = outdatedUsers(
+    await readCredentials(await withDefaultIdentity(run, directory), directory, undefined),
+  );
   if (users.length === 0) return;
   await printWarning(
     run,

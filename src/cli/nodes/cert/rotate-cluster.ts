@@ -4,19 +4,30 @@ import { authorityPaths, readRotation, rotationPaths } from '../../../pki/ca-dir
 import { readBytes } from '../../../pki/certificate-files.ts';
 import { createNextAuthority } from '../../../pki/rotation.ts';
 import {
+  canceled,
   checkStepOrder,
   distributing,
-  type RotationStep,
+  isRotating,
+  type RotationCommand,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { confirm } from '../../arguments/confirm.ts';
+import { count } from '../../../shared/text/quantity.ts';
+import { confirm, confirmOrWarn } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { callEach, throwFailure } from '../../cluster/call-nodes.ts';
 import { wrapError } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { type Member, progressOf, requireReachable, type Survey } from './rotation-members.ts';
 import type { RotateRun } from './rotation-options.ts';
-import { formatUsers, readOutdatedUsers, reissueCommand } from './rotation-users.ts';
+import {
+  type Credential,
+  type Credentials,
+  formatCredentials,
+  formatUsers,
+  outdatedUsers,
+  readCredentials,
+  reissueCommand,
+} from './rotation-users.ts';
 
 interface Session {
   readonly access: KvClient['access'];
@@ -24,10 +35,11 @@ interface Session {
   readonly survey: Survey;
 }
 
-const stepResults: Readonly<Record<RotationStep, string>> = {
+const stepResults: Readonly<Record<RotationCommand, string>> = {
   trust: 'trusts both CAs',
   issue: 'has certificates from the new CA',
   drop: 'has dropped the old CA and deleted its key',
+  cancel: 'has dropped the new CA and deleted its key',
 };
 
 /** Runs a rotation step on every member of a managed cluster. The members write the files; this process writes none. */
@@ -35,42 +47,59 @@ export async function rotateCluster(
   run: RotateRun,
   directory: string,
   survey: Survey,
-  step: RotationStep,
+  step: RotationCommand,
 ): Promise<void> {
   const { rotation, members, unreachable } = survey;
   checkStepOrder(step, rotation.step);
-  requireReachable(survey, run.options.force);
+  // A member that misses a cancellation catches up by itself.
+  requireReachable(survey, run.options.force || step === canceled);
   const begins = step === 'trust' && rotation.step !== step;
-  const users = await readOutdatedUsers(run, begins ? undefined : rotation);
-  if (step !== rotation.step)
-    await confirmLockout(
-      run,
-      { trust: [], issue: users, drop: connectedUsers(survey) }[step],
-      step,
-    );
+  const credentials = await readCredentials(run, directory, begins ? undefined : rotation);
+  const outdated = findOutdated(credentials, step);
+  if (step !== rotation.step) await confirmStep(run, step, outdated, survey);
   await withClient(run, async ({ access }, call) => {
     const session = { access, call, survey };
-    await completeLastStep(session, directory);
+    if (step !== canceled) await completeLastStep(session, directory);
     const certificate = begins ? await distributeAuthority(run, session) : rotation.certificate;
-    await access.advanceRotation({ step, certificate }, call);
+    await advance(run, session, { step, certificate });
     await install(session, members, { step, certificate });
   }).catch((error: unknown) => {
     if (!(error instanceof MokvError) || error.code === 'CONDITION_FAILED') throw error;
+    if (error.code === 'UNIMPLEMENTED') throw error;
     throw wrapError(error, { hint: `the step is safe to repeat: mokv cert rotate-ca ${step}` });
   });
   await printResult(run, {
     lines: [
       ...members.map(({ id }) => `${id} ${stepResults[step]}`),
-      ...adviceAfter(step, users, directory),
+      ...adviceAfter(step, outdated, directory),
     ],
-    record: { step, made: [], nodes: progressOf(survey), outdated_users: users },
+    record: { step, made: [], nodes: progressOf(survey), ...outdated },
   });
   for (const { id } of unreachable) {
     await printWarning(
       run,
-      `skipped ${id}, which still has the old CA key; if it misses two steps, it needs 'mokv invite --replace ${id}' after the rotation`,
+      step === canceled
+        ? `skipped ${id}, which drops the canceled CA when it returns`
+        : `skipped ${id}, which still has the old CA key; if it misses two steps, it needs 'mokv invite --replace ${id}'`,
     );
   }
+}
+
+interface Outdated {
+  /** The users who have no replacement at all. */
+  readonly outdated_users: readonly string[];
+  readonly outdated_credentials: readonly Credential[];
+}
+
+/** A cancellation breaks only the new CA's certificates, because a new token's file also contains the old CA. */
+function findOutdated(credentials: Credentials, step: string): Outdated {
+  if (step !== canceled)
+    return { outdated_users: outdatedUsers(credentials), outdated_credentials: credentials.old };
+  const broken = credentials.new.filter(({ type }) => type === 'certificate');
+  return {
+    outdated_users: [...new Set(broken.map(({ user }) => user))],
+    outdated_credentials: broken,
+  };
 }
 
 /** A step is safe only once every member has applied the one before it. */
@@ -80,7 +109,7 @@ async function completeLastStep(session: Session, directory: string): Promise<vo
     ({ status }) => status.failure !== '' || status.step !== step,
   );
   if (step === distributing || lagging.length === 0) return;
-  const hasKey = step !== 'drop' && `${(await readRotation(directory))?.new}` === certificate;
+  const hasKey = isRotating(step) && `${(await readRotation(directory))?.new}` === certificate;
   const key = hasKey ? `${await readBytes(rotationPaths(directory, 'new').key)}` : '';
   await install(session, lagging, { step, certificate, key });
 }
@@ -92,14 +121,19 @@ async function distributeAuthority(run: RotateRun, session: Session): Promise<st
     new Date(),
   );
   const request = { step: distributing, certificate };
-  const { canceledInvitations } = await session.access.advanceRotation(request, session.call);
-  if (canceledInvitations > 0)
-    await printWarning(
-      run,
-      `canceled ${canceledInvitations} unused ${canceledInvitations === 1 ? 'invitation' : 'invitations'}`,
-    );
+  await advance(run, session, request);
   await install(session, session.survey.members, { ...request, key });
   return certificate;
+}
+
+async function advance(
+  run: RotateRun,
+  { access, call }: Session,
+  request: Parameters<Session['access']['advanceRotation']>[0],
+): Promise<void> {
+  const { canceledInvitations } = await access.advanceRotation(request, call);
+  if (canceledInvitations > 0)
+    await printWarning(run, `canceled ${count(canceledInvitations, 'unused invitation')}`);
 }
 
 async function install(
@@ -119,30 +153,48 @@ function connectedUsers({ members }: Survey): string[] {
   );
 }
 
-async function confirmLockout(
+async function confirmStep(
   run: RotateRun,
-  users: readonly string[],
-  step: RotationStep,
+  step: RotationCommand,
+  { outdated_users: users, outdated_credentials: credentials }: Outdated,
+  survey: Survey,
 ): Promise<void> {
   const { yes, force, input } = run.options;
-  if (users.length === 0 || yes || force) return;
-  const who =
-    step === 'issue'
-      ? 'whose access files lack the new CA'
-      : 'who are connected with an old certificate';
-  const effect = `${step} would lock out users ${who}: ${formatUsers(users)}`;
+  if (step === 'trust' || yes || force) return;
+  const [who, lockedOut] = {
+    issue: ['whose access files lack the new CA', users] as const,
+    drop: ['who are connected with an old certificate', connectedUsers(survey)] as const,
+    cancel: ['who have a certificate from the new CA', users] as const,
+  }[step];
+  // Old tokens have already stopped working at `issue`, unless their clients were given the new CA.
+  const atRisk = credentials.filter(({ type }) => step !== 'drop' || type === 'certificate');
+  const files = `${step} breaks the access files that hold these credentials: ${formatCredentials(atRisk)}`;
+  if (lockedOut.length === 0) return atRisk.length > 0 ? confirmOrWarn(run, files) : undefined;
+  const effect = `${step} would lock out users ${who}: ${formatUsers(lockedOut)}`;
+  if (atRisk.length > 0) await printWarning(run, files);
   if (run.stdin.isTTY && input) return confirm(run, `${effect}. Continue?`);
   throw new MokvError('USAGE', effect, {
-    hint: `first give each user a new file from ${reissueCommand}, or pass -y to continue anyway`,
+    hint:
+      step === canceled
+        ? 'pass -y to continue; the files that they had before the rotation still work'
+        : `first give each user a new file from ${reissueCommand}, or pass -y to continue anyway`,
   });
 }
 
-function adviceAfter(step: RotationStep, users: readonly string[], directory: string): string[] {
+function adviceAfter(
+  step: RotationCommand,
+  { outdated_users: users, outdated_credentials: credentials }: Outdated,
+  directory: string,
+): string[] {
   const { certificate, key } = authorityPaths(directory);
   const state = step === 'trust' ? 'will stop working at the next step' : 'no longer work';
   const forUsers = [
     `the access files of these users ${state}: ${formatUsers(users)}`,
     `next: give each a new file from ${reissueCommand}`,
+  ];
+  const forCredentials = [
+    `the access files that hold these credentials ${state}: ${formatCredentials(credentials)}`,
+    "next: replace each file, then revoke the old one with 'mokv token revoke ID' or 'mokv cert revoke SERIAL'",
   ];
   const forOthers = {
     trust: [
@@ -154,8 +206,13 @@ function adviceAfter(step: RotationStep, users: readonly string[], directory: st
       'then: mokv cert rotate-ca drop',
     ],
     drop: [`next: replace your saved copies of ${certificate} and ${key}`],
+    cancel: ["next: replace any certificates that 'mokv cert client' has issued since trust"],
   };
-  return [...(users.length > 0 ? forUsers : []), ...forOthers[step]];
+  return [
+    ...(users.length > 0 && step !== canceled ? forUsers : []),
+    ...(credentials.length > 0 ? forCredentials : []),
+    ...forOthers[step],
+  ];
 }
 
 export async function showClusterProgress(
@@ -166,11 +223,15 @@ export async function showClusterProgress(
   const { step: last } = survey.rotation;
   const step = last === 'trust' || last === 'issue' ? last : undefined;
   const nodes = progressOf(survey);
-  const users = survey.rotation.trustedMs > 0 ? await readOutdatedUsers(run, survey.rotation) : [];
+  const credentials =
+    survey.rotation.trustedMs > 0
+      ? await readCredentials(run, directory, survey.rotation)
+      : { old: [], new: [], untrusted: [] };
+  const outdated = findOutdated(credentials, last);
   const connected = connectedUsers(survey);
   const isApplied = last !== distributing && nodes.every(({ lacks }) => lacks === null);
   const advice = step
-    ? adviceAfter(step, users, directory)
+    ? adviceAfter(step, outdated, directory)
     : ["no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"];
   const lines = [
     ...nodes.map(
@@ -183,7 +244,7 @@ export async function showClusterProgress(
   ];
   await printResult(run, {
     lines,
-    record: { step: step ?? 'none', made: [], nodes, outdated_users: users },
+    record: { step: step ?? 'none', made: [], nodes, ...outdated },
   });
   requireReachable(survey);
   if (isApplied) return;

@@ -1,5 +1,11 @@
 import { join } from 'node:path';
-import { authorityPaths, type Rotation, readRotation } from '../../../pki/ca-directory.ts';
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import {
+  authorityPaths,
+  type Rotation,
+  readRotation,
+  trustedMarkerPath,
+} from '../../../pki/ca-directory.ts';
 import { isPresent } from '../../../pki/certificate-files.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
@@ -8,13 +14,24 @@ import {
   rejectOldCertificates,
   trustNewAuthority,
 } from '../../../pki/rotation.ts';
-import { checkStepOrder, type RotationStep } from '../../../shared/cluster/rotation-steps.ts';
+import {
+  canceled,
+  checkStepOrder,
+  type RotationStep,
+} from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { confirmOrWarn } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { hasCode, wrapError } from '../../errors.ts';
+import { hasCode, orFailure, wrapError } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { type RotateRun, withDefaultIdentity } from './rotation-options.ts';
 import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
+
+const limits = {
+  /** An offline step needs no cluster, so it does not wait long for one. */
+  probeMs: 3000,
+} as const;
 
 /** Runs a rotation step in a CA directory, from which the operator copies the files to the nodes. */
 export async function rotateOffline(
@@ -42,6 +59,53 @@ export async function rotateOffline(
     `then: ${nextCommand[step]}`,
   ];
   await printResult(run, { lines, record: { step, made, nodes } });
+}
+
+export async function cancelOffline(run: RotateRun, directory: string): Promise<void> {
+  const rotation = await readRotation(directory);
+  checkStepOrder(canceled, rotation?.step);
+  invariant(rotation !== undefined, 'canceled a rotation that has not begun');
+  if (await isPresent(trustedMarkerPath(directory))) {
+    throw new MokvError(
+      'CONFIG',
+      "this CA rotation is recorded in the cluster's log, so it cannot be canceled offline",
+      {
+        hint: "start the node, then run 'mokv cert rotate-ca cancel'",
+      },
+    );
+  }
+  const made = await endRotation(
+    directory,
+    { dropped: rotation.new, kept: rotation.old },
+    new Date(),
+  );
+  const lines = [
+    ...made.map((path) => `made ${path}`),
+    `next: copy ${join(directory, 'nodes/NAME/*.pem')} to each node, and ca.pem to every client`,
+  ];
+  await printResult(run, { lines, record: { step: canceled, made, nodes: [] } });
+}
+
+/** Detects the former CA directory of a cluster whose members have since taken over the CA. */
+export async function confirmSeparateRotation(run: RotateRun, directory: string): Promise<void> {
+  const status = await orFailure(readManagedRotation(run, directory));
+  if (status === undefined || status instanceof MokvError) return;
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  if (!trusted.some(({ fingerprint256 }) => fingerprint256 === status.signerFingerprint)) return;
+  await confirmOrWarn(
+    run,
+    `${status.nodeId} manages this CA itself, but this starts a separate rotation in ${directory} that the cluster will not follow; ` +
+      "to rotate the cluster's CA, run the command on a member, and undo this one with 'mokv cert rotate-ca cancel'",
+  );
+}
+
+/** Only a managed node answers. Resolves with undefined if no cluster is selected. */
+async function readManagedRotation(run: RotateRun, directory: string) {
+  const { endpoints } = await resolveConnection(run.environment, run.options);
+  if (endpoints.source === 'default') return undefined;
+  return withClient(await withDefaultIdentity(run, directory), ({ access }, call) =>
+    access.getRotation({ ...call, deadline: Math.min(call.deadline, Date.now() + limits.probeMs) }),
+  );
 }
 
 /**

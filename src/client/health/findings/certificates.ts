@@ -1,3 +1,5 @@
+import { meetsLevel } from '../../../shared/cluster/member-state.ts';
+import type { MokvError } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import {
   expiresSoon,
@@ -14,8 +16,10 @@ import {
   renewalFix,
 } from '../active-certificates.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
-import { memberStatuses } from '../cluster-view.ts';
-import { type Findings, type HealthContext, idsOf } from '../finding.ts';
+import { isLeaderUnreachable, memberStatuses } from '../cluster-view.ts';
+import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
+import type { ReportedMember } from '../members.ts';
+import { speaksForQuorum } from '../quorum.ts';
 
 const limits = {
   /** A rotation needs new access files for every user, so announce it early. */
@@ -25,22 +29,45 @@ const limits = {
 } as const;
 
 /** Uses handshake errors to distinguish a member with a bad certificate from one that is down. */
-export function* handshakeFindings({ status, failures, trustsClusterCa }: HealthContext): Findings {
-  for (const [id, failure] of failures ?? []) {
-    const code = errnoCodeOf(failure.cause) ?? '';
-    const isRejected = isValidityError(code) || (trustsClusterCa && isVerificationError(code));
-    if (!isRejected || !status.servers.some((server) => server.id === id)) continue;
-    yield {
-      code: 'certificate-rejected',
-      severity: 'critical',
-      subjects: [id],
-      what: `${id} is running, but its certificate was rejected`,
-      evidence: failure.message,
-      fix: isValidityError(code)
-        ? renewalFix({ use: 'server', isManaged: status.managed === true }, id)
-        : `${replacementFix(id, status.managed === true)}, or update this client's ca.pem`,
+export function* handshakeFindings(facts: HealthContext): Findings {
+  for (const member of facts.members) {
+    const failure = facts.failures?.get(member.id);
+    const details = failure && member.raft !== null && explainHandshake(facts, member, failure);
+    if (details)
+      yield {
+        code: 'certificate-rejected',
+        severity: 'critical',
+        evidence: failure.message,
+        ...details,
+      };
+  }
+}
+
+function explainHandshake(
+  facts: HealthContext,
+  { id, state }: ReportedMember,
+  failure: MokvError,
+): Pick<Finding, 'subjects' | 'what' | 'fix'> | undefined {
+  const { nodeId, role, managed } = facts.status;
+  const isManaged = managed === true;
+  const code = errnoCodeOf(failure.cause) ?? '';
+  const rejected = { subjects: [id], what: `${id} is running, but its certificate was rejected` };
+  if (isValidityError(code))
+    return { ...rejected, fix: renewalFix({ use: 'server', isManaged }, id) };
+  const isUntrusted = facts.trustsClusterCa && isVerificationError(code);
+  const isAlone = id !== nodeId && role !== 'leader' && !isLeaderUnreachable(facts);
+  if (isAlone && (isUntrusted || (isManaged && failure.code === 'UNAUTHENTICATED'))) {
+    return {
+      subjects: [nodeId],
+      what: `${nodeId} may have missed a CA rotation: it has no leader, and TLS fails with ${id}, which is running`,
+      fix: `run 'mokv doctor' on ${id}; if the cluster works there, ${replacementFix(nodeId, isManaged)}`,
     };
   }
+  if (!isUntrusted) return undefined;
+  // A member that the leader reaches has a valid certificate, and the quorum may depend on it.
+  const isExcluded = speaksForQuorum(facts) && !meetsLevel('inContact', state);
+  const replace = isExcluded ? `${replacementFix(id, isManaged)}, or ` : '';
+  return { ...rejected, fix: `${replace}update this client's ca.pem` };
 }
 
 function replacementFix(id: string, isManaged: boolean): string {

@@ -4,7 +4,7 @@ import { count, entriesText, formatShortDuration } from '../../../shared/text/qu
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
-import { healthyVotersText, promotionNotes, quorumSeverity } from '../quorum.ts';
+import { healthyVotersText, promotionNotes, quorumSeverity, speaksForQuorum } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
 const directAccessFix = 'run this command from a host that can reach every node directly';
@@ -78,7 +78,7 @@ function explainState(facts: HealthContext, member: ReportedMember): Details | u
     case 'unreachable':
       return {
         evidence: describeUnresponsive(facts, member),
-        fix: `${restartFix([id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
+        fix: `${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
       };
     case 'partitioned':
       return {
@@ -148,6 +148,12 @@ function describeUnresponsive({ status, failures }: HealthContext, member: Repor
  */
 function restartFix(ids: readonly string[]): string {
   return `restart ${ids.join(', ')} with --bootstrap=false`;
+}
+
+function reviveFix(facts: HealthContext, ids: readonly string[]): string {
+  if (speaksForQuorum(facts)) return restartFix(ids);
+  const [they, them] = ids.length > 1 ? ['they are', 'them'] : ['it is', 'it'];
+  return `${facts.status.nodeId} may be cut off, so first run 'mokv doctor' on ${ids.join(', ')}; if ${they} stopped, start ${them} with --bootstrap=false`;
 }
 
 export function* quorumFindings(facts: HealthContext): Findings {
@@ -242,7 +248,7 @@ function noLeaderFix(facts: HealthContext): string {
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =
     down.length > 0
-      ? restartFix(down)
+      ? reviveFix(facts, down)
       : `start ${idsOf(missing).join(', ')} with the original data-dir, not an older copy`;
   // Nodes that all change their addresses at once cannot find each other.
   const hasMoved = facts.members.some(

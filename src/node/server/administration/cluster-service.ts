@@ -54,7 +54,13 @@ export interface ClusterServiceOptions {
 /** The TLS fields of a status response. Empty for a node without TLS. */
 export type TlsStatus = Pick<
   mokv.v1.IStatusResponse,
-  'certificateExpiryMs' | 'certificates' | 'tlsFiles' | 'managed' | 'uncoveredHost' | 'caKeyWarning'
+  | 'certificateExpiryMs'
+  | 'certificates'
+  | 'tlsFiles'
+  | 'managed'
+  | 'uncoveredHost'
+  | 'rotation'
+  | 'caKeyWarning'
 >;
 
 /** Implements the mokv.v1.Cluster admin service. */

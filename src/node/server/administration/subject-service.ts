@@ -38,7 +38,7 @@ import {
   ruleText,
 } from './subject-changes.ts';
 import { setTokenAuth } from './token-switch.ts';
-import { signForUser, type UserSigner } from './user-certificates.ts';
+import { describeOldIssuer, signForUser, type UserSigner } from './user-certificates.ts';
 
 const limits = {
   passwordBytesMax: 256,
@@ -183,7 +183,9 @@ class SubjectService {
     const change = new mokv.v1.ChangeSubjectRequest({ ...request.change, certificate: record });
     const response = await this.change(change, call);
     call.auditDetail = { ...call.auditDetail, serial: record.serial };
-    return { ...response, certificate: pem, ca: signer.caBundle() };
+    const lag = describeOldIssuer(this.#node, record);
+    const warnings = [...(response.warnings ?? []), ...(lag ? [lag] : [])];
+    return { ...response, warnings, certificate: pem, ca: signer.caBundle() };
   }
 
   async remove(

@@ -1,7 +1,9 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
+import { authorityId } from '../../../shared/cluster/rotation-steps.ts';
 import type { CertificateRecord } from '../../kv/subjects.ts';
 import { invalid } from '../errors.ts';
+import type { LocalNode } from '../local-node.ts';
 import { checkName } from './subject-changes.ts';
 
 /** The node's access to the CA. */
@@ -28,6 +30,17 @@ export function signForUser(
   if (key?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
     throw invalid('the public key must be an ECDSA P-256 key in DER (SubjectPublicKeyInfo)');
   return signer.sign({ user, publicKey: key, ttlMs });
+}
+
+/** A leader that missed the `trust` step has only the old CA's key. */
+export function describeOldIssuer(
+  { id, subjects }: Pick<LocalNode, 'id' | 'subjects'>,
+  { issuer }: CertificateRecord,
+): string | undefined {
+  const { step, oldFingerprint = '' } = subjects.trust.rotation ?? {};
+  if ((step !== 'trust' && step !== 'issue') || issuer !== authorityId(oldFingerprint))
+    return undefined;
+  return `the leader ${id} lacks the new CA's key, so this certificate works only until 'mokv cert rotate-ca drop'; run 'mokv cert rotate-ca ${step}' on another member, then issue a new one`;
 }
 
 function parsePublicKey(der: Uint8Array): KeyObject | undefined {
