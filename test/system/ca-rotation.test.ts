@@ -103,7 +103,8 @@ describe('CA rotation in an invited cluster under steady writes', () => {
 
   it('warns that a copy of the CA starts a separate rotation', async () => {
     const copy = await mkdtemp(join(directory, 'copy-'));
-    for (const name of ['ca.pem', 'ca-key.pem']) await copyFile(file(n1, name), join(copy, name));
+    for (const name of ['ca.pem', 'ca-key.pem', 'root-client.pem', 'root-client-key.pem'])
+      await copyFile(file(n1, name), join(copy, name));
     expect(await run(n1, `cert rotate-ca trust --dir ${copy}`)).toMatchObject(
       failure(0, 'a separate rotation'),
     );
@@ -126,8 +127,8 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     });
     await mustRun(n1, 'leader transfer n3');
     expect(await runWith('eve', 'list a/')).toMatchObject({ exit: 0 });
-    expect(await run(n1, `user issue eve --out ${directory}/eve2`)).toMatchObject(
-      failure(0, "the leader n3 lacks the new CA's key"),
+    expect(await run(n3, `user issue eve --out ${directory}/eve2`)).toMatchObject(
+      failure(0, 'from the old CA'),
     );
     expect(await findKey(key)).toHaveLength(2);
     await mustRun(n1, 'cert rotate-ca trust');

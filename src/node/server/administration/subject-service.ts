@@ -38,7 +38,7 @@ import {
   ruleText,
 } from './subject-changes.ts';
 import { setTokenAuth } from './token-switch.ts';
-import { describeOldIssuer, signForUser, type UserSigner } from './user-certificates.ts';
+import { oldIssuerWarnings, signForUser, type UserSigner } from './user-certificates.ts';
 
 const limits = {
   passwordBytesMax: 256,
@@ -164,6 +164,7 @@ class SubjectService {
       };
     });
     warnings.push(...request.grant.flatMap((rule) => this.#ruleWarnings(subject.name, rule)));
+    warnings.push(...oldIssuerWarnings(this.#node.subjects.trust, request.certificate?.issuer));
     if (password) warnings.push(...this.#tokenAuthWarnings());
     if (password && password.length < limits.passwordCharsMin) {
       warnings.push(
@@ -183,9 +184,7 @@ class SubjectService {
     const change = new mokv.v1.ChangeSubjectRequest({ ...request.change, certificate: record });
     const response = await this.change(change, call);
     call.auditDetail = { ...call.auditDetail, serial: record.serial };
-    const lag = describeOldIssuer(this.#node, record);
-    const warnings = [...(response.warnings ?? []), ...(lag ? [lag] : [])];
-    return { ...response, warnings, certificate: pem, ca: signer.caBundle() };
+    return { ...response, certificate: pem, ca: signer.caBundle() };
   }
 
   async remove(

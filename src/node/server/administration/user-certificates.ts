@@ -2,8 +2,8 @@ import { createPublicKey, type KeyObject } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { authorityId } from '../../../shared/cluster/rotation-steps.ts';
 import type { CertificateRecord } from '../../kv/subjects.ts';
+import type { Trust } from '../../kv/trust.ts';
 import { invalid } from '../errors.ts';
-import type { LocalNode } from '../local-node.ts';
 import { checkName } from './subject-changes.ts';
 
 /** The node's access to the CA. */
@@ -32,15 +32,17 @@ export function signForUser(
   return signer.sign({ user, publicKey: key, ttlMs });
 }
 
-/** A leader that missed the `trust` step has only the old CA's key. */
-export function describeOldIssuer(
-  { id, subjects }: Pick<LocalNode, 'id' | 'subjects'>,
-  { issuer }: CertificateRecord,
-): string | undefined {
-  const { step, oldFingerprint = '' } = subjects.trust.rotation ?? {};
-  if ((step !== 'trust' && step !== 'issue') || issuer !== authorityId(oldFingerprint))
-    return undefined;
-  return `the leader ${id} lacks the new CA's key, so this certificate works only until 'mokv cert rotate-ca drop'; run 'mokv cert rotate-ca ${step}' on another member, then issue a new one`;
+/** A member that missed the `trust` step has only the old CA's key to sign with. */
+export function oldIssuerWarnings(
+  { rotation }: Trust,
+  issuer: string | null | undefined,
+): string[] {
+  const { step, oldFingerprint = '' } = rotation ?? {};
+  if ((step !== 'trust' && step !== 'issue') || issuer !== authorityId(oldFingerprint)) return [];
+  return [
+    "this certificate is from the old CA, so it works only until 'mokv cert rotate-ca drop'; " +
+      "'mokv doctor' shows which member lacks the new CA's key",
+  ];
 }
 
 function parsePublicKey(der: Uint8Array): KeyObject | undefined {
