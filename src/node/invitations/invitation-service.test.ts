@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { leaderStatus } from '../../../test/support/raft/leader-status.ts';
 import {
@@ -67,6 +68,24 @@ describe('creating an invitation', () => {
     await expect(invite(server, { replaces: 'up' })).rejects.toThrow('up is running');
     const { token } = await invite(server, { addrs: [], replaces: 'down' });
     expect(token.addresses.map(({ host }) => host)).toEqual(['n1', 'up']);
+  });
+
+  it('works during a CA rotation, unless the leader has missed the issue step', async () => {
+    const { node, authority } = server;
+    const oldFingerprint = new X509Certificate(authority.certificatePem).fingerprint256;
+    const commit = (step: string) =>
+      node.apply({
+        type: 'setSubject',
+        version: node.subjects.version,
+        name: '',
+        subject: undefined,
+        loginKey: '',
+        trust: { rotation: { step, certificate: 'new', trustedMs: 1, oldFingerprint } },
+      });
+    commit('trust');
+    await invite(server);
+    commit('issue');
+    await expect(invite(server)).rejects.toThrow('n1 has not switched to the new CA');
   });
 
   it('hides and then prunes expired invitations', async () => {

@@ -15,7 +15,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { RateLimit } from '../http2/abuse-limits.ts';
-import type { Invitation } from '../kv/trust.ts';
+import type { ClusterRotation, Invitation } from '../kv/trust.ts';
 import { withConfigurationFile } from '../runtime/spare-threads.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
 import { latestRotation } from '../server/administration/rotation-decision.ts';
@@ -89,10 +89,7 @@ export class InvitationService {
     };
     await managed.remember();
     await this.#writer.commit(({ subjects: { trust }, timeMs }) => {
-      // An older node would ignore the rotation's files.
-      const isShared = this.#writer.clusterVersion >= clusterVersions.sharedState;
-      if (!isShared && isRotating(latestRotation(trust, authority.certificate)?.step))
-        throw rotatingError('until every member runs this version of mokv');
+      this.#checkRotation(latestRotation(trust, authority.certificate), authority);
       const removeInvitations = makeRoom([...trust.invitations.values()], timeMs);
       return { trust: { invitations: [invitation], removeInvitations } };
     });
@@ -187,6 +184,23 @@ export class InvitationService {
       trust: decideRedemption(state, roster, serial, request),
     }));
     return { ...files, seeds, isMember: roster.serverOf(request.name) !== undefined };
+  }
+
+  #checkRotation(rotation: ClusterRotation | undefined, { certificate }: LoadedAuthority): void {
+    const { step, oldFingerprint } = rotation ?? {};
+    // An older node would ignore the rotation's files.
+    if (isRotating(step) && this.#writer.clusterVersion < clusterVersions.sharedState)
+      throw rotatingError('until every member runs this version of mokv');
+    // The new node would get only the key that is about to be dropped.
+    if ((step === 'issue' || step === 'drop') && certificate.fingerprint256 === oldFingerprint) {
+      throw new MokvError(
+        'CONDITION_FAILED',
+        `the leader ${this.#parts.node.id} has not switched to the new CA`,
+        {
+          hint: `run 'mokv cert rotate-ca ${step}' on another member, then invite again`,
+        },
+      );
+    }
   }
 
   #requireLeader(): void {

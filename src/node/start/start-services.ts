@@ -191,7 +191,11 @@ function observeNode(
   metrics.register(state);
 }
 
-function statusSources(options: StartServicesOptions, users: ClusterUsers | undefined, rotation: MemberRotation) {
+function statusSources(
+  options: StartServicesOptions,
+  users: ClusterUsers | undefined,
+  rotation: MemberRotation,
+) {
   const { config, audit, authorization, forwarding } = options;
   return {
     leaderCalls: forwarding,
