@@ -125,6 +125,7 @@ describe('the policy and gossip keys of a managed cluster', () => {
       { subjects: ['n1'], remedy: expect.not.stringContaining('sync') },
     ]);
     await eventually(async () => (await run(n1, 'leader transfer n1')).exit).toBe(0);
+    await eventually(async () => (await run(n1, 'invite')).stderr).toContain('without local edits');
     const n4 = await start('n4', n1);
     expect([await usersOn(n1), await usersOn(n4)]).toEqual([['bank', 'debug'], ['bank']]);
     await mustRun(n4, 'leave --yes');

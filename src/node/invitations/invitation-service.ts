@@ -45,6 +45,8 @@ export interface InvitationParts extends RosterParts {
   };
   /** Reads the secrets and settings that every member needs. */
   readMemberFiles(): Promise<mokv.v1.IRedeemInvitationResponse>;
+  /** Returns a warning if the members' access rules differ. */
+  describePolicyDifference(): string | undefined;
 }
 
 /**
@@ -115,9 +117,12 @@ export class InvitationService {
       addrs: addresses.map(formatHostPort),
       certDir: managed.directory,
       members,
-      warnings: isUnknown
-        ? [`${replaces} is not a member, so this invitation adds a node with that name`]
-        : [],
+      warnings: [
+        isUnknown
+          ? `${replaces} is not a member, so this invitation adds a node with that name`
+          : [],
+        this.#parts.describePolicyDifference() ?? [],
+      ].flat(),
     };
   }
 

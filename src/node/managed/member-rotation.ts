@@ -2,7 +2,6 @@ import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { mokv } from '../../api/gen/messages.js';
-import { RepeatedTask } from '../../shared/async/repeated-task.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { distributing } from '../../shared/cluster/rotation-steps.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -22,8 +21,7 @@ import type { ManagedNode } from './managed-node.ts';
 import { nextRotationAction, type RotationAction } from './rotation-action.ts';
 
 const limits = {
-  /** How often to check for a step that this node missed. */
-  checkMs: 5000,
+  retryMs: 5000,
 } as const;
 
 export interface MemberRotationOptions {
@@ -39,18 +37,26 @@ export interface MemberRotationOptions {
 export class MemberRotation implements RotatingMember {
   readonly #options: MemberRotationOptions;
   readonly #runSerially = serialQueue();
-  readonly #task = new RepeatedTask(() => this.catchUp().then(() => limits.checkMs), 0);
+  #lastPoll: { readonly rotation: ClusterRotation; readonly retryAtMs: number } | undefined;
   #applied: ClusterRotation | undefined;
   #loggedFailure = '';
   #progress: mokv.v1.IRotationProgress | null = null;
 
   constructor(options: MemberRotationOptions) {
     this.#options = options;
-    this.#task.runAfter(limits.checkMs);
   }
 
-  close(): void {
-    this.#task.close();
+  /** Starts applying a step that this node has missed. Costs no I/O if there is none. */
+  poll(): void {
+    const { leader, subjects } = this.#options.node;
+    const { rotation } = subjects.trust;
+    if (leader === undefined || rotation === undefined || rotation === this.#applied) return;
+    if (this.#lastPoll?.rotation === rotation && performance.now() < this.#lastPoll.retryAtMs)
+      return;
+    this.#lastPoll = { rotation, retryAtMs: Number.POSITIVE_INFINITY };
+    void this.catchUp().then(() => {
+      this.#lastPoll = { rotation, retryAtMs: performance.now() + limits.retryMs };
+    });
   }
 
   /** The outcome of the last attempt to apply a step. */

@@ -58,3 +58,9 @@ export async function inheritedState(shared: SharedState): Promise<InheritedStat
     },
   };
 }
+
+export function describePolicyDifference(shared: SharedState): string | undefined {
+  if (!shared.compareWithMembers('policy').includes(false)) return undefined;
+  const source = shared.trust.policy ? "the cluster's, without local edits" : "the leader's";
+  return `the members' access rules differ (see 'mokv doctor'); the new node gets ${source}`;
+}

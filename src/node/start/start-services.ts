@@ -6,7 +6,7 @@ import type { Forwarding } from '../forwarding/forwarding.ts';
 import { invitationRpcs } from '../invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../invitations/member-files.ts';
 import { noTrust, type Trust } from '../kv/trust.ts';
-import { MemberRotation } from '../managed/member-rotation.ts';
+import { describePolicyDifference } from '../managed/shared-policy.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
@@ -103,8 +103,6 @@ export async function startServices(
   shutdown.add(() => store.close());
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
-  const rotation = new MemberRotation(options);
-  shutdown.add(() => rotation.close());
   const sharing = await startSharedState(shutdown, options, accessWriter);
   const batches = { store, statistics: options.statistics };
   const interceptors = createInterceptors(options, { ...access, memory });
@@ -121,10 +119,9 @@ export async function startServices(
       }),
       ...clusterRpcs({
         ...options,
-        ...statusSources(options, users, rotation),
+        ...statusSources(options, users, sharing),
         usage,
         coverage,
-        shared: sharing.shared,
       }),
       dismissBackupsRpc(coverage),
       ...observationRpcs({
@@ -133,7 +130,6 @@ export async function startServices(
         inspection: createLogInspection(options.replica),
       }),
       ...administrationRpcs(options.administration),
-      ...rotationRpcs(rotation, accessWriter),
       ...snapshotRpcs(options),
       ...accessControlRpcs(options, accessWriter, sharing),
     ],
@@ -159,7 +155,7 @@ export async function startServices(
 function accessControlRpcs(
   options: StartServicesOptions,
   accessWriter: AccessWriter | undefined,
-  { shared, keyChanges }: SharedStateServices,
+  { shared, rotation, keyChanges }: SharedStateServices,
 ): Rpc[] {
   const { node, authorization, certificates, gossip } = options;
   return [
@@ -167,9 +163,14 @@ function accessControlRpcs(
     ...policyRpcs({ authorization, writer: accessWriter, shared }),
     ...subjectRpcs(node, accessWriter, createUserSigner(authorityOf(options)), options.journal),
     ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
+    ...rotationRpcs(rotation, accessWriter),
     ...gossipRpcs(gossip, keyChanges),
     ...invitationRpcs(
-      { ...options, readMemberFiles: () => readMemberFiles(options, shared) },
+      {
+        ...options,
+        readMemberFiles: () => readMemberFiles(options, shared),
+        describePolicyDifference: () => describePolicyDifference(shared),
+      },
       accessWriter,
     ),
   ];
@@ -194,11 +195,12 @@ function observeNode(
 function statusSources(
   options: StartServicesOptions,
   users: ClusterUsers | undefined,
-  rotation: MemberRotation,
+  { shared, rotation }: SharedStateServices,
 ) {
   const { config, audit, authorization, forwarding } = options;
   return {
     leaderCalls: forwarding,
+    shared,
     tls: () => ({ ...tlsStatusOf(options), rotation: rotation.progress }),
     revocations: () => revocationsOf(options),
     ownElectionTimeoutMs: config.electionTimeoutMs,

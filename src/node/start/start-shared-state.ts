@@ -1,5 +1,6 @@
 import { readInstalledVersions, writeInstalledVersions } from '../managed/installed-versions.ts';
 import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../managed/key-exchange.ts';
+import { MemberRotation } from '../managed/member-rotation.ts';
 import { commitKeysRpc, keyChanges, sharedKeys } from '../managed/shared-keys.ts';
 import { sharedPolicy } from '../managed/shared-policy.ts';
 import { SharedState } from '../managed/shared-state.ts';
@@ -18,6 +19,7 @@ const limits = {
 
 export interface SharedStateServices {
   readonly shared: SharedState;
+  readonly rotation: MemberRotation;
   readonly keyChanges: KeyChanges;
   /** The methods that only other members may call. */
   readonly peerRpcs: Rpc[];
@@ -41,11 +43,13 @@ export async function startSharedState(
     installed: config.managed ? await readInstalledVersions(managed.directory) : {},
     saveInstalled: (versions) => writeInstalledVersions(managed.directory, versions),
   });
+  const rotation = new MemberRotation(parts);
   if (config.managed !== undefined) {
     const recoverKeys = createKeyRecovery(exchange, shared);
     const poll = (): void => {
       if (!gossip.isOpen) return;
       shared.poll();
+      rotation.poll();
       recoverKeys();
     };
     const timer = new Interval(poll, limits.pollMs).unref();
@@ -55,6 +59,7 @@ export async function startSharedState(
   const authorities = () => certificates?.peer.content.authorities ?? [];
   return {
     shared,
+    rotation,
     keyChanges: keyChanges({ node, shared, gossip, leaderCalls }),
     peerRpcs: writer ? [commitKeysRpc(writer), fetchKeysRpc(exchange, shared, authorities)] : [],
   };

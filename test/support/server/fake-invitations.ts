@@ -26,7 +26,14 @@ export function fakeInvitationRpcs({ node, gossip, audit, authority, users }: Se
     settings: { 'election-timeout': '3s' },
   };
   return invitationRpcs(
-    { node, gossip, audit, managed, readMemberFiles: async () => files },
+    {
+      node,
+      gossip,
+      audit,
+      managed,
+      readMemberFiles: async () => files,
+      describePolicyDifference: () => undefined,
+    },
     new AccessWriter(node, users),
   );
 }
