@@ -42,9 +42,11 @@ export async function readPolicies(
     has: await access.getPolicy({ ...call, at }),
   }));
   const failures = failuresOf(outcomes);
-  const unreachable = failures.filter(
-    ({ failure: { code } }) => code === 'UNAVAILABLE' || code === 'DEADLINE_EXCEEDED',
-  );
+  const policies = successesOf(outcomes).map(({ answer }) => answer);
+  // A member that has missed a CA rotation rejects this client. It must not keep the others from withdrawing a rule.
+  const isManaged = policies.some((node) => versionOf(node) !== undefined);
+  const skippable = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', ...(isManaged ? ['UNAUTHENTICATED'] : [])];
+  const unreachable = failures.filter(({ failure }) => skippable.includes(failure.code));
   if (unreachable[0] !== undefined && !run.options.skipSilent) {
     const { id, failure } = unreachable[0];
     throw new MokvError(failure.code, `${id}: ${failure.message}; nothing was changed`, {
@@ -55,7 +57,7 @@ export async function readPolicies(
   throwFailure(failures.filter((one) => !unreachable.includes(one)));
   const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
-  return successesOf(outcomes).map(({ answer }) => answer);
+  return policies;
 }
 
 /** The last version of the cluster's policy that the node has installed. Undefined unless it is a managed member. */

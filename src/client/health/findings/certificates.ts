@@ -55,17 +55,25 @@ function explainHandshake(
   if (isValidityError(code))
     return { ...rejected, fix: renewalFix({ use: 'server', isManaged }, id) };
   const isUntrusted = facts.trustsClusterCa && isVerificationError(code);
+  const rejectsClient = isManaged && failure.code === 'UNAUTHENTICATED';
   const isAlone = id !== nodeId && role !== 'leader' && !isLeaderUnreachable(facts);
-  if (isAlone && (isUntrusted || (isManaged && failure.code === 'UNAUTHENTICATED'))) {
+  if (isAlone && (isUntrusted || rejectsClient)) {
     return {
       subjects: [nodeId],
       what: `${nodeId} may have missed a CA rotation: it has no leader, and TLS fails with ${id}, which is running`,
       fix: `run 'mokv doctor' on ${id}; if the cluster works there, ${replacementFix(nodeId, isManaged)}`,
     };
   }
-  if (!isUntrusted) return undefined;
   // A member that the leader reaches has a valid certificate, and the quorum may depend on it.
   const isExcluded = speaksForQuorum(facts) && !meetsLevel('inContact', state);
+  if (rejectsClient && isExcluded && facts.status.rotation?.step) {
+    return {
+      subjects: [id],
+      what: `${id} may have missed a CA rotation: it is running, but rejects this client and has no contact with the leader`,
+      fix: replacementFix(id, isManaged),
+    };
+  }
+  if (!isUntrusted) return undefined;
   const replace = isExcluded ? `${replacementFix(id, isManaged)}, or ` : '';
   return { ...rejected, fix: `${replace}update this client's ca.pem` };
 }
