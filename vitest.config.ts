@@ -77,7 +77,7 @@ export default defineConfig({
         ['{src,scripts,test/bench,test/support}/**/*.test.ts'],
         [colocatedInteropTests],
       ),
-      project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
+      project('scenarios', oneProcess, ['test/{scenarios,histories}/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),

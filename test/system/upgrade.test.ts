@@ -411,6 +411,9 @@ function managedUpgradesFrom(released: Release): void {
         const at = parseEndpoint(endpoint);
         expect(await byToken.access.whoAmI({ at })).toMatchObject({ user: 'ann' });
       }
+      // The members have the same policy, so the cluster adopts it.
+      const installed = join(second.home, '.mokv/installed.json');
+      await expect.poll(() => readFile(installed, 'utf8')).toContain('"policy":{"version":0');
       await cluster.join(oldInvitation);
       await cluster.join(await cluster.invite(second));
       await cluster.run(first, ['wait', '--nodes', '5']);

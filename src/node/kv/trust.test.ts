@@ -99,3 +99,22 @@ it('still expects backups after a recovery', () => {
   const source = { trust: { ...noTrust, backups: covered }, clusterId: '' };
   expect(inheritTrust(source, true)).toEqual({ backups: stopped });
 });
+
+it('keeps the policy and gossip keys through a snapshot and a recovery, but out of backups', () => {
+  const policy = { version: 0, digest: 'd', policy: 'p', model: 'm', author: '' };
+  const files = { policy, gossipKeys: { version: 2, fingerprints: ['a', 'b'] } };
+  const record = { ...setTrust, trust: files };
+  const store = raiseVersion(new Store());
+  expect(apply(raiseVersion(new Store(), clusterVersions.directories), record)).toEqual([
+    'rejected',
+  ]);
+  expect(apply(store, record)).toEqual(['done']);
+  const { trust: restarted } = restartOf(store).subjects;
+  expect(JSON.stringify(toSubjectsMessage(restartOf(store).subjects))).toBe(
+    JSON.stringify(toSubjectsMessage(store.subjects)),
+  );
+  expect(inheritTrust({ trust: restarted, clusterId: '' }, true)).toEqual(files);
+  const backup = new SnapshotReader(1);
+  for (const chunk of encodeKeys(store.view())) backup.push(chunk);
+  expect(backup.finish().subjects.trust).toEqual(noTrust);
+});
