@@ -1,9 +1,14 @@
 import { expect, it } from 'vitest';
-import { nextCopyAction, stateOfCopy } from './shared-copy.ts';
+import { nextCopyAction, stateOfCopy, type Version } from './shared-copy.ts';
 
 const at = (version: number, digest: string) => ({ version, digest });
 
-it.each([
+type Maybe<Value> = Value | undefined;
+
+/** The cluster's version; the member's digest, installed version and state; its action without and with unanimity. */
+type Row = [string, Maybe<Version>, string, Maybe<Version>, string, Maybe<string>, Maybe<string>];
+
+it.each<Row>([
   ['no version yet', undefined, 'a', undefined, 'unrecorded', undefined, 'adopt'],
   ['just adopted', at(0, 'a'), 'a', undefined, 'current', 'record', 'record'],
   [
@@ -25,7 +30,7 @@ it.each([
   ['crashed before recording', at(3, 'b'), 'b', at(2, 'a'), 'behind', 'install', 'install'],
   ['lost its record', at(3, 'b'), 'a', undefined, 'behind', 'install', 'install'],
   ['rejoined a recovered cluster', at(1, 'a'), 'b', at(2, 'b'), 'behind', 'install', 'install'],
-] as const)('decides for a member: %s', (_, ...row) => {
+])('decides for a member: %s', (_, ...row) => {
   const [cluster, digest, installed, ...expected] = row;
   const copy = { digest, installed };
   expect([
