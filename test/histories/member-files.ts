@@ -8,7 +8,7 @@ import type { Machine } from './fleet.ts';
 export const ruleFor = (user: string): string => `p, ${user}, a, read\n`;
 
 /** The users of the rules from `ruleFor`. */
-export async function readGrantedUsers({ certDir }: Machine): Promise<string[]> {
+async function readGrantedUsers({ certDir }: Machine): Promise<string[]> {
   const policy = await readFile(join(certDir, 'policy.csv'), 'utf8');
   return [...policy.matchAll(/^p, (\w+), a, read$/gm)].map(([, user = '']) => user).sort();
 }

@@ -80,6 +80,7 @@ function toFix({ code, subjects, fix }: Advice, fleet: Fleet, operator: Operator
   const source = named(host);
   if (replaced) return () => operator.replace(replaced);
   if (source) return () => operator.rotate(source, step as RotationCommand);
+  if (subject && fix.endsWith('rotate-ca cancel')) return () => operator.rotate(subject, 'cancel');
   if (code === 'ca-rotation' && fix.endsWith('rotate-ca trust'))
     return async () => operator.rotate((await fleet.connected())[0] as Machine, 'trust');
   if (subject && fix.includes('mokv acl policy set')) return () => operator.setPolicy(subject);

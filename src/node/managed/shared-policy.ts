@@ -18,7 +18,10 @@ export function sharedPolicy(
       if (wanted === undefined) return;
       const { version, author } = wanted;
       const before = authorization.activeText.policy;
-      await authorization.replace(wanted, author);
+      await authorization.replace(wanted, author).catch((error: unknown) => {
+        // A read-only file may differ only in comments or order.
+        if (authorization.policy.digest !== wanted.digest) throw error;
+      });
       const change = policyChange(before, wanted.policy);
       audit.recordNodeAction('InstallPolicy', { version, ...change });
     },

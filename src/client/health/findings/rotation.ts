@@ -23,7 +23,11 @@ export function* rotationFindings(facts: HealthContext): Findings {
     }),
   );
   // Only a member that has applied the step is sure to have the key that the others may lack.
-  const [source = 'a member'] = statuses.find(([id]) => !reasons.has(id)) ?? [];
+  const [source] = statuses.find(([id]) => !reasons.has(id)) ?? [];
+  const orCancel = step === 'trust' ? '; if there is none: mokv cert rotate-ca cancel' : '';
+  const fix = source
+    ? `on ${source}: mokv cert rotate-ca ${step}`
+    : `start a member that has applied it, and run 'mokv cert rotate-ca ${step}' there${orCancel}`;
   for (const [id, evidence] of reasons) {
     yield {
       code: 'ca-rotation-lagging',
@@ -31,7 +35,7 @@ export function* rotationFindings(facts: HealthContext): Findings {
       subjects: [id],
       what: `${id} has not applied the ${step} step of the CA rotation`,
       evidence,
-      fix: `on ${source}: mokv cert rotate-ca ${step}`,
+      fix,
       check: 'certificate',
     };
   }
