@@ -1,10 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { mokv } from '../../src/api/gen/messages.js';
+import { clusterService } from '../../src/api/services.ts';
 import { StrictReader } from '../../src/api/strict-reader.ts';
 import { assess } from '../../src/client/health/assess.ts';
 import { serveKeyQuery } from '../../src/node/gossip/key-queries.ts';
-import { keyChanges, nextKeys } from '../../src/node/managed/shared-keys.ts';
+import { keyChanges, nextKeys } from '../../src/node/managed/key-changes.ts';
 import { nextPolicy } from '../../src/node/server/administration/policy-service.ts';
 import { decideRotationStep } from '../../src/node/server/administration/rotation-decision.ts';
 import type { LeaderCalls } from '../../src/node/server/grpc/leader-calls.ts';
@@ -58,14 +59,20 @@ export async function changeKey(
   key: Buffer,
 ): Promise<ChangeOutcome> {
   const leaderCalls: LeaderCalls = {
-    execute: async ({ request }) => {
+    execute: async ({ request, member }) => {
       reach(via);
+      if (member !== undefined) {
+        const status = await reach(
+          cluster.peersOf(via).find(({ name }) => name === member.id),
+        ).status();
+        return { type: 'response', response: clusterService.status.responseSerialize(status) };
+      }
       const decoded = mokv.v1.CommitKeysRequest.decode(new StrictReader(request));
       cluster.commit({ gossipKeys: nextKeys(cluster.subjects.trust.gossipKeys, decoded) });
       return { type: 'response', response: Buffer.alloc(0) };
     },
   };
-  const query = async () => {
+  const send = async () => {
     const answers = [];
     for (const { name, running } of cluster.poolOf(via)) {
       const { result } = await serveKeyQuery({ operation, key } as never, running?.stored);
@@ -75,7 +82,12 @@ export async function changeKey(
   };
   const deadline = cluster.connected.includes(via) ? Number.POSITIVE_INFINITY : Date.now() + 30;
   const call = { deadline, identity: { user: 'root', peer: '', auth: {} } };
-  const { answers, shared } = await keyChanges({ ...reach(via), leaderCalls }).run(query, call);
+  const { answers, shared } = await keyChanges({ ...reach(via), leaderCalls }).run({
+    operation,
+    key,
+    call,
+    send,
+  });
   if (answers?.some(({ ok }) => !ok)) return 'failed';
   return shared ? 'committed' : 'local';
 }

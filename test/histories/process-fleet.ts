@@ -61,7 +61,7 @@ class ProcessMachine implements Machine {
   async change(line: string): Promise<ChangeOutcome> {
     const { exit, stderr } = await this.run(line);
     if (exit !== 0) return 'failed';
-    return stderr.includes('once the cluster has a quorum') ? 'local' : 'committed';
+    return /only (a local edit|the members)/.test(stderr) ? 'local' : 'committed';
   }
 
   /** Resolves once the node answers, which it also does without a quorum. */

@@ -117,6 +117,19 @@ describe('the policy and gossip keys of a managed cluster', () => {
     await eventually(async () => (await run(n1, 'doctor')).exit).toBe(0);
   });
 
+  it('keeps every key when several members install one at the same time', async () => {
+    const keys = [1, 2].map(() => randomBytes(32).toString('base64'));
+    const install = (node: NodeProcess, index: number) =>
+      mustRun(node, `gossip keys install ${keys[index % 2]}`);
+    await Promise.all([n1, n2, n3].map(install));
+    // A later version makes each member drop any key that was not committed.
+    await install(n1, 0);
+    const listed = async () => JSON.parse(await mustRun(n1, 'gossip keys list -j')).keys;
+    await eventually(listed).toEqual(
+      expect.arrayContaining(keys.map((key) => ({ key, members: 3, primary: 0 }))),
+    );
+  });
+
   it('keeps an edit on its node until the next set, and does not hand it out', async () => {
     await appendFile(file(n1, 'policy.csv'), rule('debug'));
     await n1.end('SIGKILL');
@@ -124,8 +137,11 @@ describe('the policy and gossip keys of a managed cluster', () => {
     await eventually(() => findings(n2, 'policies-differ')).toMatchObject([
       { subjects: ['n1'], remedy: expect.not.stringContaining('sync') },
     ]);
+    await eventually(async () => (await run(n2, 'acl policy get')).stderr).toContain('different');
     await eventually(async () => (await run(n1, 'leader transfer n1')).exit).toBe(0);
-    await eventually(async () => (await run(n1, 'invite')).stderr).toContain('without local edits');
+    await eventually(
+      async () => (await run(n1, `invite --address ${n1.endpoint}`)).stderr,
+    ).toContain('without local edits');
     const n4 = await start('n4', n1);
     expect([await usersOn(n1), await usersOn(n4)]).toEqual([['bank', 'debug'], ['bank']]);
     await mustRun(n4, 'leave --yes');
@@ -164,5 +180,20 @@ describe('the policy and gossip keys of a managed cluster', () => {
     await mustRun(n2, 'acl policy sync --from n1');
     expect(await usersOn(n3)).toEqual(['oncall']);
     await eventually(() => read(n3, 'gossip.key')).toContain(key);
+  });
+
+  it('lets only the use command choose between the keys of a split pool', async () => {
+    const [own, added] = [1, 2].map(() => randomBytes(32).toString('base64'));
+    const before = await read(n1, 'gossip.key');
+    await n3.end('SIGKILL');
+    await writeFile(file(n3, 'gossip.key'), `${own}\n`);
+    await n3.start();
+    expect(await run(n3, `gossip keys install ${added}`)).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining('other keys in use on n1, n2'),
+    });
+    expect(await read(n1, 'gossip.key')).toBe(before);
+    await mustRun(n3, `gossip keys use ${own}`);
+    await eventually(async () => JSON.parse(await read(n1, 'gossip.key'))).toEqual([own, added]);
   });
 });

@@ -8780,6 +8780,9 @@ export namespace mokv {
 
             /** GetPolicyResponse version */
             version?: (number|null);
+
+            /** GetPolicyResponse membersDiffer */
+            membersDiffer?: (boolean|null);
         }
 
         /** Represents a GetPolicyResponse. */
@@ -8808,6 +8811,9 @@ export namespace mokv {
 
             /** GetPolicyResponse version. */
             public version?: (number|null);
+
+            /** GetPolicyResponse membersDiffer. */
+            public membersDiffer: boolean;
 
             /**
              * Creates a new GetPolicyResponse instance using the specified properties.

@@ -23367,6 +23367,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [file] GetPolicyResponse file
              * @property {string|null} [refusal] GetPolicyResponse refusal
              * @property {number|null} [version] GetPolicyResponse version
+             * @property {boolean|null} [membersDiffer] GetPolicyResponse membersDiffer
              */
 
             /**
@@ -23432,6 +23433,14 @@ export const mokv = $root.mokv = (() => {
              */
             GetPolicyResponse.prototype.version = null;
 
+            /**
+             * GetPolicyResponse membersDiffer.
+             * @member {boolean} membersDiffer
+             * @memberof mokv.v1.GetPolicyResponse
+             * @instance
+             */
+            GetPolicyResponse.prototype.membersDiffer = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -23481,6 +23490,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.refusal);
                 if (message.version != null && Object.hasOwnProperty.call(message, "version"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.version);
+                if (message.membersDiffer != null && Object.hasOwnProperty.call(message, "membersDiffer"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.membersDiffer);
                 return writer;
             };
 
@@ -23540,6 +23551,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 6: {
                             message.version = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.membersDiffer = reader.bool();
                             break;
                         }
                     default:

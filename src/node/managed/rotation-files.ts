@@ -111,7 +111,7 @@ async function distrust(directory: string, fingerprint: string): Promise<void> {
 async function storeKey(directory: string, certificatePem: string, keyPem: string): Promise<void> {
   if (keyPem === '') {
     throw new MokvError('CONDITION_FAILED', "the new CA's key has not been installed", {
-      hint: "repeat the last step of 'mokv cert rotate-ca' on a member that has the key",
+      hint: "repeat the last step of 'mokv cert rotate-ca' on a member that has the key; if none has it, cancel the rotation",
     });
   }
   await loadAuthority(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fingerprintOf } from '../../shared/cluster/gossip-keys.ts';
 import { noTrust } from '../kv/trust.ts';
-import { nextKeys, sharedKeys } from './shared-keys.ts';
+import { sharedKeys } from './shared-keys.ts';
 
 const [a, b, c] = [1, 2, 3].map((fill) => Buffer.alloc(32, fill)) as [Buffer, Buffer, Buffer];
 
@@ -22,13 +22,4 @@ it.each([
   const gossipKeys = { version: 1, fingerprints: wanted.map(fingerprintOf) };
   const outcome = await item.install({ ...noTrust, gossipKeys }).catch(({ code }) => code);
   expect([gossip.ownKeys, outcome]).toEqual([after, isComplete ? undefined : 'NOT_FOUND']);
-});
-
-it('rejects keys that are based on an earlier version, unless they are the same', () => {
-  const last = { version: 2, fingerprints: ['a', 'b', 'c'] };
-  expect(nextKeys(last, { baseVersion: 2, fingerprints: ['b'] }).version).toBe(3);
-  expect(nextKeys(last, { baseVersion: 1, fingerprints: ['a', 'c', 'b'] }).version).toBe(3);
-  expect(() => nextKeys(last, { baseVersion: 1, fingerprints: ['b', 'a', 'c'] })).toThrow(
-    'concurrently',
-  );
 });

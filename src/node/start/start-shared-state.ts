@@ -1,7 +1,8 @@
 import { readInstalledVersions, writeInstalledVersions } from '../managed/installed-versions.ts';
+import { commitKeysRpc, keyChanges } from '../managed/key-changes.ts';
 import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../managed/key-exchange.ts';
 import { MemberRotation } from '../managed/member-rotation.ts';
-import { commitKeysRpc, keyChanges, sharedKeys } from '../managed/shared-keys.ts';
+import { sharedKeys } from '../managed/shared-keys.ts';
 import { sharedPolicy } from '../managed/shared-policy.ts';
 import { SharedState } from '../managed/shared-state.ts';
 import { Interval } from '../runtime/interval.ts';

@@ -206,9 +206,13 @@ export function lateAuthorization(opened: () => Authorization): Authorization {
 }
 
 /** The test server is unmanaged, so its policy and gossip keys are its own. */
-export const unsharedState = { status: () => null, tryToCatchUp: async () => undefined };
+export const unsharedState = {
+  status: () => null,
+  compareWithMembers: () => [],
+  tryToCatchUp: async () => undefined,
+};
 
 export const localKeyChanges: KeyChanges = {
   areShared: () => false,
-  run: async (change) => ({ answers: await change() }),
+  run: async (change) => ({ answers: await change.send() }),
 };

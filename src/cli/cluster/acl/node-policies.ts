@@ -6,7 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printWarning, writeLines } from '../../output/output.ts';
+import { printNote, printWarning, writeLines } from '../../output/output.ts';
 import {
   callEach,
   failuresOf,
@@ -57,6 +57,11 @@ export async function readPolicies(
   throwFailure(failures.filter((one) => !unreachable.includes(one)));
   const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
+  if (notes.length > 0 && !isManaged)
+    await printNote(
+      run,
+      'skipped nodes keep their policy; run the command again when they are back',
+    );
   return policies;
 }
 

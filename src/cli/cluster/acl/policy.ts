@@ -10,7 +10,7 @@ import {
   type Run,
 } from '../../command-context.ts';
 import { diffLines } from '../../keys/files/diff-lines.ts';
-import { isJson, printData, write, writeLines } from '../../output/output.ts';
+import { isJson, printData, printWarning, write, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
   callEach,
@@ -39,9 +39,7 @@ const fileArgument = argument('<file>', 'policy file, or - for stdin');
 
 const getFlags = [flag('--node <node>', 'node to query (defaults to the node that responds)')];
 
-const setFlags = [
-  flag('--skip-silent', 'skip unreachable nodes; managed ones catch up when they return'),
-];
+const setFlags = [flag('--skip-silent', 'skip unreachable nodes')];
 
 export const policyCommand: GroupDeclaration = {
   sentence: 'Manage the policy file on each node.',
@@ -138,6 +136,8 @@ async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
   const { policy, model, digest, file, refusal } = found;
   const json = `${jsonText({ policy, model, digest, file })}\n`;
   await write(run.stdout, isJson(run.options.output) ? json : policy);
+  if (found.membersDiffer)
+    await printWarning(run, "other members have different rules; 'mokv doctor' shows which");
   if (refusal === '' || run.options.quiet) return;
   const note = `showing the active policy because the node failed to reload its files: ${refusal}`;
   await writeLines(run.stderr, [note]);

@@ -33,7 +33,7 @@ export const syncFlags = [
     "node to copy the rules from (if omitted, prompts to use the majority's rules)",
   ),
   flag('--dry-run', 'show the changes without applying them'),
-  flag('--skip-silent', 'skip unreachable nodes; managed ones catch up when they return'),
+  flag('--skip-silent', 'skip unreachable nodes'),
   ...confirmFlags,
 ];
 

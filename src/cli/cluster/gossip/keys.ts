@@ -71,6 +71,8 @@ interface Outcome {
   readonly responses: KeyResponses;
   /** Whether managed members that are down will get the keys. */
   readonly isShared: boolean;
+  /** Whether a managed node could not commit the change, and the user has been told so. */
+  readonly isLocal: boolean;
   /** Members that weren't queried because they are not alive in the gossip pool. Null if unknown. */
   readonly skipped: readonly Member[] | null;
 }
@@ -101,17 +103,18 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
       rejectPartialChange(operation, key, await gossip.keys('list', new Uint8Array(), call));
     const result = await gossip.keysWithDetails(operation, key, call);
     const { answers: responses, shared: isShared, commitFailure } = result;
-    if (commitFailure !== '')
+    const outcome = { operation, responses, isShared, isLocal: commitFailure !== '' };
+    if (outcome.isLocal)
       await printWarning(
         run,
         `only the members that responded have this change: ${commitFailure}`,
-        'repeat the command on one of them once the cluster has a quorum',
+        "with a quorum, run 'mokv gossip keys use KEY' on a member that has the correct keys, with its primary key",
       );
     // The operation has already completed, so a failed membership lookup must not fail the command.
     const membership = await orFailure(readMembers(client, call));
     if (membership instanceof MokvError) {
       await printWarning(run, `cannot check for skipped members: ${membership.message}`);
-      return { operation, responses, isShared, skipped: null };
+      return { ...outcome, skipped: null };
     }
     const { members, nonMembers } = membership;
     // Warn about removed nodes that are still in the gossip pool. They have the old key, so they can decrypt the
@@ -121,7 +124,7 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
       await writeLines(run.stderr, [`warning: ${warning}`]);
     }
     const skipped = members.filter(({ name }) => !responses.some((one) => one.name === name));
-    return { operation, responses, isShared, skipped };
+    return { ...outcome, skipped };
   });
 }
 
@@ -178,9 +181,9 @@ const consequences = {
 
 async function warnOfSkipped(
   run: Run,
-  { operation, responses, isShared, skipped }: Outcome,
+  { operation, responses, isShared, isLocal, skipped }: Outcome,
 ): Promise<void> {
-  if (skipped === null) return;
+  if (skipped === null || isLocal) return;
   // Pick a node for the hint to recommend as the source of the key file, but only if a majority of members responded. A
   // minority may have missed a key rotation, so copying from one of them could restore a retired key.
   const trusted = responses.length > skipped.length ? responses.find(({ ok }) => ok) : undefined;
@@ -189,7 +192,7 @@ async function warnOfSkipped(
     if (isShared) {
       await printNote(
         run,
-        `${name} was not reached (${why}); a managed member gets the keys when it returns`,
+        `${name} was not reached (${why}); a managed member fetches the current keys by itself`,
       );
       continue;
     }

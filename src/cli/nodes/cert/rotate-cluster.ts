@@ -12,7 +12,7 @@ import {
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { confirm, confirmOrWarn } from '../../arguments/confirm.ts';
+import { confirmOrWarn } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { callEach, throwFailure } from '../../cluster/call-nodes.ts';
 import { wrapError } from '../../errors.ts';
@@ -160,7 +160,7 @@ async function confirmStep(
   survey: Survey,
 ): Promise<void> {
   const { yes, force, input } = run.options;
-  if (step === 'trust' || yes || force) return;
+  if (step === 'trust' || yes) return;
   const [who, lockedOut] = {
     issue: ['whose access files lack the new CA', users] as const,
     drop: ['who are connected with an old certificate', connectedUsers(survey)] as const,
@@ -172,11 +172,12 @@ async function confirmStep(
   if (lockedOut.length === 0) return atRisk.length > 0 ? confirmOrWarn(run, files) : undefined;
   const effect = `${step} would lock out users ${who}: ${formatUsers(lockedOut)}`;
   if (atRisk.length > 0) await printWarning(run, files);
-  if (run.stdin.isTTY && input) return confirm(run, `${effect}. Continue?`);
+  // Scripts rely on --force to continue here too.
+  if (force || (run.stdin.isTTY && input)) return confirmOrWarn(run, effect);
   throw new MokvError('USAGE', effect, {
     hint:
       step === canceled
-        ? 'pass -y to continue; the files that they had before the rotation still work'
+        ? 'pass -y to continue; only files from before the rotation will work'
         : `first give each user a new file from ${reissueCommand}, or pass -y to continue anyway`,
   });
 }

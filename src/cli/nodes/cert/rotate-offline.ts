@@ -151,6 +151,7 @@ const nextCommand: Readonly<Record<RotationStep, string>> = {
 };
 
 export async function showOfflineProgress(run: RotateRun, directory: string): Promise<void> {
+  if (!(await isPresent(authorityPaths(directory).certificate))) await requireCaKey(directory);
   const rotation = await readRotation(directory);
   const nodes = await checkNodes(run, directory, rotation);
   const step = rotation?.step ?? 'none';

@@ -20,11 +20,11 @@ function findings(...members: string[]) {
 it.each([
   [['edited 1 a', 'edited 1 a', 'edited 1 a'], []],
   [['current 2 new', 'behind 1 old', 'current 1 old'], ['access rules on n2, n3 are out of date']],
-  [['current 2 new', 'edited 2 old', 'edited 2 old'], ["on n2, n3 differ from the cluster's"]],
+  [['current 2 new', 'edited 2 old', 'edited 2 old'], ['on n2, n3 differ from the last']],
   [['unrecorded 0 a', 'unrecorded 0 b', 'unrecorded 0 b'], ['differ between n1, n2, n3']],
   [
     ['current 2 a', 'edited 2 b', 'edited 1 b'],
-    ['on n3 are out of date', "on n2 differ from the cluster's"],
+    ['on n3 are out of date', 'on n2 differ from the last'],
   ],
 ])('names the members that differ, and never trusts the majority: %j', (members, texts) => {
   const found = findings(...members);

@@ -40,8 +40,9 @@ export function* copyFindings(
     what:
       reference === undefined
         ? `${noun} differ between ${subjects.join(', ')}`
-        : `${noun} on ${subjects.join(', ')} differ from the cluster's, which are on ${current.join(', ')}`,
-    evidence: edited.length > 0 ? `changed locally on ${edited.join(', ')}; ${evidence}` : evidence,
+        : `${noun} on ${subjects.join(', ')} differ from the last ones in the Raft log, which are on ${current.join(', ')}`,
+    evidence:
+      edited.length > 0 ? `changed since then on ${edited.join(', ')}; ${evidence}` : evidence,
     fix: chooseFix(first),
   };
 }

@@ -105,9 +105,9 @@ function mutatingRpcs(gossip: GossipOperations, keyChanges: KeyChanges): Rpc[] {
       },
       handle: async ({ operation, key }, call) => {
         const known = checkKeys(operation, key);
-        const query = () => gossip.keys(known, key);
-        if (known !== 'list') return keyChanges.run(query, call);
-        return { answers: await query(), shared: keyChanges.areShared() };
+        const send = () => gossip.keys(known, key);
+        if (known !== 'list') return keyChanges.run({ operation: known, key, call, send });
+        return { answers: await send(), shared: keyChanges.areShared() };
       },
     }),
     unary({
@@ -235,14 +235,18 @@ export interface GossipOperations {
   subscribe(listener: PoolListener<PoolChange>): () => void;
 }
 
-/** Makes key changes reach the members that are down, on a managed node. Implemented in managed/shared-keys.ts. */
+/** Makes key changes reach the members that are down, on a managed node. Implemented in managed/key-changes.ts. */
 export interface KeyChanges {
   areShared(): boolean;
-  /** `change` must be safe to repeat. */
-  run(
-    change: () => Promise<mokv.v1.IKeyAnswer[]>,
-    call: Pick<ServedCall, 'identity' | 'deadline'>,
-  ): Promise<mokv.v1.IKeysResponse>;
+  run(change: KeyChange): Promise<mokv.v1.IKeysResponse>;
+}
+
+export interface KeyChange {
+  readonly operation: Exclude<PoolKeyOperation, 'list'>;
+  readonly key: Uint8Array;
+  readonly call: Pick<ServedCall, 'identity' | 'deadline'>;
+  /** Applies the change to the members in the pool. Safe to repeat. */
+  send(): Promise<mokv.v1.IKeyAnswer[]>;
 }
 
 export interface PoolMember {

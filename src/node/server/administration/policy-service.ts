@@ -25,6 +25,7 @@ export interface PolicyServiceOptions {
   /** On a managed member, tracks the cluster's version of the policy. */
   readonly shared: {
     tryToCatchUp(name: 'policy'): Promise<void>;
+    compareWithMembers(name: 'policy'): (boolean | undefined)[];
     status(): mokv.v1.ISharedState | null;
   };
 }
@@ -72,7 +73,9 @@ async function getPolicy({
   await shared.tryToCatchUp('policy');
   const { policy, model, policyFile, refusal = '' } = await authorization.files();
   const version = shared.status()?.policy?.version ?? null;
-  return { policy, model, digest: sha256Of(policy), file: policyFile, refusal, version };
+  const membersDiffer = shared.compareWithMembers('policy').includes(false);
+  const digest = sha256Of(policy);
+  return { policy, model, digest, file: policyFile, refusal, version, membersDiffer };
 }
 
 /** Writes this node's files. On a managed member, that is a local edit unless the policy has just been committed. */
