@@ -17,7 +17,7 @@ import { changeKey, doctor, reach, rotate, setPolicy } from './model-commands.ts
 const limits = {
   /** More than the lifetime of a node certificate. */
   jumpForwardMs: 400 * 86_400_000,
-  /** Less than certificates are backdated by. */
+  /** From the latest time so far. Less than certificates are backdated by, beyond which a node refuses to start. */
   jumpBackMs: 30 * 60_000,
   /** To publish a digest, adopt it, and install it. */
   ticksToSettle: 3,
@@ -57,6 +57,7 @@ function toFleet(
   dispose: () => Promise<void>,
 ): Fleet<ModelMachine> {
   let backup: Trust | undefined;
+  let latestMs = 0;
   const attempt = async <Result>(command: () => Promise<Result>): Promise<Result | undefined> => {
     await cluster.reconnect();
     return command().catch(ignoreMokvError);
@@ -99,7 +100,8 @@ function toFleet(
           cluster.restore(inheritTrust({ trust: backup, clusterId: '' }, true));
       }),
     jumpClock: async (_, share) => {
-      vi.setSystemTime(Date.now() + share * (share > 0 ? limits.jumpForwardMs : limits.jumpBackMs));
+      latestMs = Math.max(latestMs, Date.now());
+      vi.setSystemTime(latestMs + share * (share > 0 ? limits.jumpForwardMs : limits.jumpBackMs));
     },
     pause: () => cluster.tick(),
     async settle(check) {

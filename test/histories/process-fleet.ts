@@ -114,11 +114,14 @@ export class ProcessFleet implements Fleet<ProcessMachine> {
     const [leader] = await this.connected();
     const isMember = this.members.some((one) => one.name === name);
     const flags = `--address ${leader?.node.endpoint}${isMember ? ` --replace ${name}` : ''}`;
-    const invitation = await leader?.run(`invite -q ${flags}`);
-    if (leader === undefined || invitation?.exit !== 0) return false;
+    const invitation = await until(`the leader to notice that ${name} has stopped`, async () => {
+      const result = await leader?.run(`invite -q ${flags}`);
+      return result?.stderr.includes('is running') ? undefined : { ...result };
+    });
+    if (leader === undefined || invitation.exit !== 0) return false;
     // The history counts every member as a voter, so the cluster must last until the new one is.
     for (const member of this.members) await this.crashAfter(member, undefined);
-    await this.#add(name, ['--join', invitation.stdout.trim()]);
+    await this.#add(name, ['--join', `${invitation.stdout}`.trim()]);
     await until(
       `${name} to vote`,
       async () => {

@@ -96,11 +96,11 @@ export class Roster {
     const { id, electionTimeoutMs } = this.#node;
     if (
       name !== id &&
-      (await poll(electionTimeoutMs, () => !this.#isResponding(name) || undefined))
+      (await poll(2 * electionTimeoutMs, () => !this.#isResponding(name) || undefined))
     )
       return;
     throw new MokvError('CONDITION_FAILED', `${name} is running, so it cannot be replaced`, {
-      hint: `stop ${name} first, or run 'mokv invite' to add a node with another name`,
+      hint: `stop ${name} and retry in a few seconds, or run 'mokv invite' to add a node with another name`,
     });
   }
 
