@@ -63,3 +63,11 @@ it('rejects a proposal whose index is taken by an entry from an older term', () 
   proposals.onApplied(2, 2, []);
   expect(endings).toEqual(['leadership was lost and the write was not applied']);
 });
+
+it('holds a write until the cluster version can store its changeset', () => {
+  const proposals = new Proposals();
+  const [key, changeset] = [byteStringOfText('k'), byteStringOfText('0-a')];
+  const author = { user: byteStringOfText('root'), changeset };
+  proposals.add({ type: 'set', key, value: Buffer.alloc(1), ...author }, () => {});
+  expect([9, 10].map((version) => proposals.needsVersionAbove(version))).toEqual([true, false]);
+});

@@ -121,11 +121,12 @@ export class Proposals {
   }
 
   /**
-   * Whether any queued command needs a cluster version above `version`, either to run or to store its author metadata.
+   * Whether any queued command needs a cluster version above `version`, either to run or to store all of its author
+   * metadata, including the changeset.
    */
   needsVersionAbove(version: number): boolean {
     if (version >= clusterVersions.current) return false;
-    const losesAuthors = version < clusterVersions.authors;
+    const losesAuthors = version < clusterVersions.wallClock;
     return this.#waiting.some(
       ({ command }) => (losesAuthors && command.user) || findUnsupportedFeature(version, command),
     );
