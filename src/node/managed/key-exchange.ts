@@ -1,6 +1,6 @@
 import { sign, verify, type X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
 import type { mokv } from '../../api/gen/messages.js';
-import { authorityPaths } from '../../pki/ca-directory.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { within } from '../../shared/async/within.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
@@ -72,7 +72,7 @@ async function* askMembers(
   { node, managed, leaderCalls }: KeyExchangeParts,
   wanted: Pick<mokv.v1.IFetchKeysRequest, 'fingerprints' | 'installedVersion'>,
 ): AsyncGenerator<Uint8Array[]> {
-  const { key: path } = authorityPaths(managed.directory);
+  const path = join(managed.directory, 'ca-key.pem');
   const caKey = parsePrivateKey(await withConfigurationFile(path, () => readPemFile(path)));
   const isLeader = ({ id }: { readonly id: string }): number => Number(id === node.leader?.id);
   const members = node
