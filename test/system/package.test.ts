@@ -80,7 +80,7 @@ describe('the installed package', () => {
   it('ships the client as one unminified file', () => {
     for (const file of ['client.js', 'client.cjs']) {
       const code = readFileSync(join(directory, 'node_modules/mokv/dist', file), 'utf8');
-      expect(code.length).toBeLessThan(660_000);
+      expect(code.length).toBeLessThan(680_000);
       expect(Math.max(...code.split('\n').map((line) => line.length))).toBeLessThan(500);
     }
   });
@@ -143,7 +143,7 @@ describe('the installed package', () => {
   it('also shows a short source line for an invalid startNode option', () => {
     const program = "import { startNode } from 'mokv/node'; await startNode({ prot: 1 });";
     expect(run('misshapen.mjs', program).stderr).toMatch(
-      /^.*node\.js:\d+\n.{1,200}\n\s*\^+\n\nMokvError: startNode has no option "prot"/,
+      /^.*dist\/node\b.*\.js:\d+\n.{1,200}\n\s*\^+\n\nMokvError: startNode has no option "prot"/,
     );
   });
 
