@@ -23,7 +23,13 @@ import {
 } from './rotate-offline.ts';
 import { type Survey, surveyMembers } from './rotation-members.ts';
 import { type RotateRun, rotateFlags, withDefaultIdentity } from './rotation-options.ts';
-import { formatUsers, outdatedUsers, readCredentials, reissueCommand } from './rotation-users.ts';
+import {
+  formatUsers,
+  outdatedUsers,
+  readCredentials,
+  reissueCommand,
+  workingCredentials,
+} from './rotation-users.ts';
 
 export const rotateCaCommand = defineCommand({
   sentence: 'Rotate to a new CA in three steps, or show the progress.',
@@ -103,7 +109,7 @@ async function rotateCa(run: RotateRun, step: RotationCommand | undefined): Prom
   }
   if (step === undefined) return showOfflineProgress(run, directory);
   if (step === canceled) return cancelOffline(run, directory);
-  // A trial node's own directory is no copy of its CA, unless it also serves other nodes.
+  // A single node's own cert-dir is not an offline CA directory, unless it also has other nodes' certificates.
   const isCopy = !managed || (await listNodeDirectories(directory)).length > 0;
   if (step === 'trust' && isCopy && !run.options.offline)
     await confirmSeparateRotation(run, directory);
@@ -133,9 +139,9 @@ async function findCluster(
 }
 
 async function warnAboutAccessFiles(run: RotateRun, directory: string): Promise<void> {
-  const users = outdatedUsers(
-    await readCredentials(await withDefaultIdentity(run, directory), directory, undefined),
-  );
+  const asRoot = await withDefaultIdentity(run, directory);
+  const credentials = await readCredentials(asRoot, directory, undefined);
+  const users = outdatedUsers(workingCredentials(credentials));
   if (users.length === 0) return;
   await printWarning(
     run,

@@ -27,6 +27,7 @@ import {
   outdatedUsers,
   readCredentials,
   reissueCommand,
+  workingCredentials,
 } from './rotation-users.ts';
 
 interface Session {
@@ -56,7 +57,8 @@ export async function rotateCluster(
   const begins = step === 'trust' && rotation.step !== step;
   const credentials = await readCredentials(run, directory, begins ? undefined : rotation);
   const outdated = findOutdated(credentials, step);
-  if (step !== rotation.step) await confirmStep(run, step, outdated, survey);
+  const affected = findOutdated(workingCredentials(credentials), step);
+  if (step !== rotation.step) await confirmStep(run, step, affected, survey);
   await withClient(run, async ({ access }, call) => {
     const session = { access, call, survey };
     if (step !== canceled) await completeLastStep(session, directory);
@@ -71,7 +73,7 @@ export async function rotateCluster(
   await printResult(run, {
     lines: [
       ...members.map(({ id }) => `${id} ${stepResults[step]}`),
-      ...adviceAfter(step, outdated, directory),
+      ...adviceAfter(step, step === 'drop' ? outdated : affected, directory),
     ],
     record: { step, made: [], nodes: progressOf(survey), ...outdated },
   });
@@ -232,7 +234,7 @@ export async function showClusterProgress(
   const connected = connectedUsers(survey);
   const isApplied = last !== distributing && nodes.every(({ lacks }) => lacks === null);
   const advice = step
-    ? adviceAfter(step, outdated, directory)
+    ? adviceAfter(step, findOutdated(workingCredentials(credentials), step), directory)
     : ["no CA rotation is in progress; start one with 'mokv cert rotate-ca trust'"];
   const lines = [
     ...nodes.map(

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { formatCredentials, groupCredentials, outdatedUsers } from './rotation-users.ts';
+import {
+  formatCredentials,
+  groupCredentials,
+  outdatedUsers,
+  workingCredentials,
+} from './rotation-users.ts';
 
 it('names each valid old credential, even if its user has a new one', () => {
   const subjects = [
@@ -27,4 +32,11 @@ it('names each valid old credential, even if its user has a new one', () => {
     'ann (certificate A1), bob (certificate B1), ci (token c1 "nightly")',
   );
   expect(outdatedUsers(credentials)).toEqual(['bob']);
+});
+
+it('does not count a user as at risk whose only certificate has already stopped working', () => {
+  const dead = { user: 'ann', type: 'certificate', id: '0A', note: '' } as const;
+  const credentials = { old: [{ ...dead, user: 'bob' }], new: [], untrusted: [dead] };
+  expect(outdatedUsers(credentials)).toEqual(['ann', 'bob']);
+  expect(outdatedUsers(workingCredentials(credentials))).toEqual(['bob']);
 });

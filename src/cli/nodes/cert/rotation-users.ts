@@ -86,6 +86,11 @@ export function outdatedUsers(credentials: Credentials): string[] {
   return [...new Set(left.map(({ user }) => user))].sort();
 }
 
+/** Leaves out the certificates that have already stopped working, which no step can break. */
+export function workingCredentials(credentials: Credentials): Credentials {
+  return { ...credentials, untrusted: [] };
+}
+
 export function formatCredentials(credentials: readonly Credential[]): string {
   return formatUsers(
     credentials.map(
