@@ -89,7 +89,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/{membership,observability,runtime,server,storage}/**',
     'node/config/node-config.ts',
     'node/kv/trust.ts',
-    'node/gossip/core/output.ts',
+    'node/gossip/{tags,core/output}.ts',
     'node:*',
     'npm:zod',
   ],

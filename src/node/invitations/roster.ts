@@ -8,7 +8,7 @@ import {
   parseEndpoint,
 } from '../../shared/net/host-port.ts';
 import { suggestBindAddress } from '../config/advertised-addresses.ts';
-import { gossipTags } from '../membership/reconcile-steps.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { type Server, serverOf } from '../raft/membership/configuration.ts';
 import { poll } from '../runtime/poll.ts';
 import type { GossipOperations, PoolMember } from '../server/administration/gossip-service.ts';

@@ -1,7 +1,7 @@
 import { fingerprintOf, keysDigest } from '../../shared/cluster/gossip-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
-import { gossipTags } from '../membership/reconcile-steps.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import type { SharedItem } from './shared-state.ts';
 
 /** This node's gossip keys, the primary first. Empty while it has none. */

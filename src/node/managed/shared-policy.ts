@@ -1,5 +1,5 @@
 import type { AuditLog } from '../audit/audit-log.ts';
-import { gossipTags } from '../membership/reconcile-steps.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import { fitsInRequest, policyChange } from '../server/access/policy-file.ts';
 import type { InstalledVersions } from './installed-versions.ts';

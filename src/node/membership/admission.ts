@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { checkCapacity, checkStoreFits } from '../memory/check-fit.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import { isVoter } from '../raft/membership/configuration.ts';
@@ -12,7 +13,6 @@ import type { StoreSummary } from '../replica/store-summary.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { exists, writeDataFile } from '../storage/directory.ts';
 import type { GossipAccess } from './gossip-access.ts';
-import { gossipTags } from './reconcile-steps.ts';
 
 const limits = {
   /** How long a node that has caught up waits for gossip. It cannot vote meanwhile, and gossip may be blocked. */

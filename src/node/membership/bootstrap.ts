@@ -4,6 +4,7 @@ import { formatHostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import {
   type Configuration,
   findConfigurationError,
@@ -12,7 +13,7 @@ import {
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { foundersTagOf, gossipTags, hasClusterData } from './reconcile-steps.ts';
+import { foundersTagOf, hasClusterData } from './reconcile-steps.ts';
 
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {

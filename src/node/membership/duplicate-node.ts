@@ -1,12 +1,12 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
-import { gossipTags } from './reconcile-steps.ts';
 
 const limits = { pollMs: 500 } as const;
 

@@ -6,6 +6,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent, Member } from '../gossip/core/output.ts';
 import type { GossipNode } from '../gossip/gossip-node.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import type { Contact } from '../gossip/transport/contact.ts';
 import { formatEndpoint } from '../gossip/transport/ip-address.ts';
 import { poll } from '../runtime/poll.ts';
@@ -16,7 +17,6 @@ import type {
   PoolListener,
   PoolMember,
 } from '../server/administration/gossip-service.ts';
-import { gossipTags } from './reconcile-steps.ts';
 
 const limits = {
   /** Join timeout. The state exchange itself times out after 10 s (serf-wire §3.2). */

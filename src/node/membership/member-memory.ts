@@ -1,6 +1,7 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import {
   areSameLimits,
   defaultStateLimits,
@@ -21,7 +22,7 @@ import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { type Admission, type Exemption, exemptions } from './admission.ts';
 import type { GossipAccess } from './gossip-access.ts';
-import { gossipTags, isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';
+import { isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
 
 const limits = {

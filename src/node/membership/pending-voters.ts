@@ -1,12 +1,12 @@
 import { faultTolerantVotersMin } from '../../shared/cluster/majority.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { isVoter, serverOf, votersOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { memberState } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
 import { isNewMember } from './admission.ts';
-import { gossipTags } from './reconcile-steps.ts';
 
 const limits = {
   /**

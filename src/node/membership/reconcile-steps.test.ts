@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Member, MemberStatus } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import type { Server } from '../raft/membership/configuration.ts';
-import { batchableMoves, gossipTags, nextStep, type Step } from './reconcile-steps.ts';
+import { batchableMoves, nextStep, type Step } from './reconcile-steps.ts';
 
 const voter: Server = { id: 'n2', address: '10.0.0.2:8400', suffrage: 'voter' };
 const others: readonly Server[] = [

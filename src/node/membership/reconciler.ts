@@ -5,6 +5,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
@@ -16,7 +17,6 @@ import type { MemberChanges, VerifiedMember } from './member-changes.ts';
 import { nextPendingStep, type PendingStep, type PendingVoters } from './pending-voters.ts';
 import {
   batchableMoves,
-  gossipTags,
   isInOtherCluster,
   joinedTokens,
   joinTokenOf,

@@ -4,9 +4,10 @@ import { MokvError } from '../../shared/errors.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { writeDataFile } from '../storage/directory.ts';
-import { gossipTags, isInOtherCluster } from './reconcile-steps.ts';
+import { isInOtherCluster } from './reconcile-steps.ts';
 
 const limits = { pollMs: 250 } as const;
 

@@ -4,9 +4,10 @@ import { formatHostPort, isLoopback, parseHostPort } from '../../../shared/net/h
 import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { isLocalAddress, type SeedReport, type SeenMember } from '../../gossip/probe-seed.ts';
+import { gossipTags } from '../../gossip/tags.ts';
 import { formatEndpoint } from '../../gossip/transport/ip-address.ts';
 import type { Peer } from '../../transport/dial-peer.ts';
-import { gossipTags, hasClusterData } from '../reconcile-steps.ts';
+import { hasClusterData } from '../reconcile-steps.ts';
 import { findSeedProblem, type JoinProblem } from './seed-problems.ts';
 
 export interface JoinFacts {

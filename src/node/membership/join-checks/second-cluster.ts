@@ -6,13 +6,14 @@ import { readSmallText } from '../../../shared/files/small-file.ts';
 import { formatHostPort, type HostPort } from '../../../shared/net/host-port.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { SeedReport, SeenMember } from '../../gossip/probe-seed.ts';
+import { gossipTags } from '../../gossip/tags.ts';
 import { formatEndpoint } from '../../gossip/transport/ip-address.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { writeDataFile } from '../../storage/directory.ts';
 import { asidePath } from '../../storage/set-aside.ts';
-import { gossipTags, hasClusterData } from '../reconcile-steps.ts';
+import { hasClusterData } from '../reconcile-steps.ts';
 import { findSeedProblem, isAbsence, type JoinProblem } from './seed-problems.ts';
 
 export interface SecondClusterOptions {

@@ -1,9 +1,10 @@
 import { okToStop } from '../../../shared/cluster/member-state.ts';
 import type { Member } from '../../gossip/core/output.ts';
+import { gossipTags } from '../../gossip/tags.ts';
 import { isVoter, type ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import { voterStates } from '../../raft/voter-health.ts';
-import { gossipTags, hasClusterData, joinTokenOf } from '../reconcile-steps.ts';
+import { hasClusterData, joinTokenOf } from '../reconcile-steps.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
 /** This node's view of the cluster. */
