@@ -12,7 +12,7 @@ it.each([
   ['cli/nodes/server.ts', '../../node/start/b.ts'],
   ['node/raft/membership/a.ts', 'node:fs/promises'],
   ['node/gossip/core/a.ts', '../gossip-node.ts'],
-  ['node/http2/a.ts', '../../shared/net/listen.ts'],
+  ['node/server/http2/a.ts', '../../../shared/net/listen.ts'],
   ['node/server/a.ts', '../raft/raft.ts'],
   ['node/server/store/a.ts', 'protobufjs/minimal.js'],
   ['node/server/store/a.ts', '../grpc/rpc.ts'],

@@ -3,7 +3,7 @@
  * interfaces that it defines itself.
  */
 const belowServer = [
-  'node/{kv,memory,observability,pacer,runtime}/**',
+  'node/{kv,observability,runtime}/**',
   'node/raft/{output,status,voter-health}.ts',
   'node/config/node-config.ts',
 ];
@@ -37,27 +37,33 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'node/raft/': ['shared/**'],
   'node/kv/': ['{shared,api}/**', 'node:buffer', 'npm:sorted-btree'],
   'node/gossip/core/': ['shared/**', 'node:buffer', 'npm:re2js'],
-  'node/http2/': ['shared/churning-map.ts'],
-  'node/http2/http2-socket.ts': ['shared/**', 'node/http2/**', 'node:*'],
+  'node/server/http2/': ['shared/churning-map.ts'],
+  'node/server/http2/http2-socket.ts': ['shared/**', 'node/server/http2/**', 'node:*'],
 
   'node/': ['{shared,api,client,pki}/**', 'node:*', 'npm:{*,*/*}'],
-  'node/pacer/': ['shared/**', 'node:*'],
   'node/runtime/': ['shared/**', 'node:*'],
-  'node/storage/': ['shared/**', 'node/{raft,runtime}/**', 'node:*', 'npm:level'],
-  'node/transport/': ['shared/**', 'node/{raft,runtime}/**', 'node:*'],
+  'node/runtime/memory/': ['shared/**', 'node/{kv/**,runtime/*}', 'node:*'],
+  'node/storage/': ['shared/**', 'node/{raft/**,runtime/*}', 'node:*', 'npm:level'],
+  'node/replica/transport/': ['shared/**', 'node/{raft/**,runtime/*}', 'node:*'],
   'node/gossip/transport/': [
     'shared/**',
     'node/gossip/core/**',
-    'node/transport/{byte-queue,transport-event}.ts',
+    'node/replica/transport/{byte-queue,transport-event}.ts',
     'node:*',
   ],
   'node/server/': [
     'shared/**',
     ...belowServer,
-    '{api,node/http2}/**',
+    'api/**',
     'pki/{certificate-chain,default-acl,inspect-certificate}.ts',
     'node:*',
     'npm:{casbin,prom-client,protobufjs}',
+  ],
+
+  'node/server/forwarding/': [
+    '{shared,api}/**',
+    'node/{raft,replica/transport,runtime,server}/**',
+    'node:*',
   ],
 
   // The store service and the watch engine are independent of any wire API.
@@ -67,10 +73,10 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/server/{*,access/**,memory/**,watch/**}',
     'node:*',
   ],
-  'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer,runtime}/**', 'node/server/*'],
+  'node/server/watch/': ['shared/**', 'node/{kv,runtime}/**', 'node/server/*'],
 
   // The remaining directories in this table must not depend on Raft or the state machine.
-  'node/audit/': [
+  'node/security/audit/': [
     'shared/**',
     'node/{observability,runtime,server}/**',
     'node/config/node-config.ts',
@@ -78,13 +84,13 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node:*',
     'npm:zod',
   ],
-  'node/tls/': [
+  'node/security/tls/': [
     '{shared,api,pki}/**',
-    'node/{audit,config,observability,runtime,server,transport}/**',
+    'node/{config,observability,replica/transport,runtime,security/audit,server}/**',
     'node:*',
     'npm:prom-client',
   ],
-  'node/backup/': [
+  'node/maintenance/backup/': [
     '{shared,api}/**',
     'node/{membership,observability,runtime,server,storage}/**',
     'node/config/node-config.ts',

@@ -2,9 +2,9 @@ import { PassThrough } from 'node:stream';
 import { expect, it, vi } from 'vitest';
 import { commandContext } from '../../test/support/cli/command-run.ts';
 import { MokvError } from '../shared/errors.ts';
+import { wrapError } from '../shared/failures.ts';
 import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
-import { wrapError } from './errors.ts';
 import { reportError } from './report-error.ts';
 
 const noLeader = new MokvError('NO_LEADER', 'it failed', { hint: 'recover' });

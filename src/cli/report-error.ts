@@ -1,11 +1,11 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { errorChain, wrapError } from '../shared/failures.ts';
 import { jsonText } from '../shared/text/quoted.ts';
 import { redactSecrets } from '../shared/text/secret-text.ts';
 import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
-import { errorChain, wrapError } from './errors.ts';
 import { type CommandKind, exitCodeOf } from './exit-codes.ts';
 import { formatStderrMessage, write } from './output/output.ts';
 

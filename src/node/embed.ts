@@ -1,12 +1,12 @@
 import { homedir } from 'node:os';
-import { checkOptions, type EmbeddedNodeOptions } from './embed/options.ts';
-import { type EmbeddedNode, runNode } from './embed/run-node.ts';
-import { runSingleNode, withFreePorts } from './embed/single-node.ts';
 import { Shutdown } from './runtime/shutdown.ts';
+import { checkOptions, type EmbeddedNodeOptions } from './start/embed/options.ts';
+import { type EmbeddedNode, runNode } from './start/embed/run-node.ts';
+import { runSingleNode, withFreePorts } from './start/embed/single-node.ts';
 
-export type { LogMethods, LogRecord, LogTarget } from './embed/log-target.ts';
-export type { EmbeddedConfig, EmbeddedNodeOptions } from './embed/options.ts';
-export type { ClientCertificates, EmbeddedNode } from './embed/run-node.ts';
+export type { LogMethods, LogRecord, LogTarget } from './start/embed/log-target.ts';
+export type { EmbeddedConfig, EmbeddedNodeOptions } from './start/embed/options.ts';
+export type { ClientCertificates, EmbeddedNode } from './start/embed/run-node.ts';
 
 /**
  * Starts a node in this process. By default it is a single-node cluster on loopback, suitable for tests and for

@@ -3,12 +3,12 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
+import { hashContents } from '../../src/node/maintenance/verification/contents-report.ts';
+import { FileScrub } from '../../src/node/maintenance/verification/file-scrub.ts';
 import { Alarms } from '../../src/node/observability/alarms.ts';
 import { Journal } from '../../src/node/observability/journal.ts';
-import { Pacer } from '../../src/node/pacer/pacer.ts';
+import { Pacer } from '../../src/node/runtime/pacer/pacer.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
-import { hashContents } from '../../src/node/verification/contents-report.ts';
-import { FileScrub } from '../../src/node/verification/file-scrub.ts';
 import { byteStringOfText } from '../../src/shared/keys/byte-string.ts';
 import { CapturedLog } from '../support/captured-log.ts';
 import {

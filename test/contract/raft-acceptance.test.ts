@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { AppendEntries, RaftMessage } from '../../src/node/raft/messages.ts';
-import { decodeRequest } from '../../src/node/transport/request-codec.ts';
-import { decodeResponse } from '../../src/node/transport/response-codec.ts';
-import { RequestParser, ResponseParser } from '../../src/node/transport/rpc-parser.ts';
+import { decodeRequest } from '../../src/node/replica/transport/request-codec.ts';
+import { decodeResponse } from '../../src/node/replica/transport/response-codec.ts';
+import { RequestParser, ResponseParser } from '../../src/node/replica/transport/rpc-parser.ts';
 import { MokvError } from '../../src/shared/errors.ts';
 
 interface Acceptance {

@@ -9,15 +9,15 @@ import {
   type DecodedRequest,
   decodeRequest,
   encodeRequest,
-} from '../../src/node/transport/request-codec.ts';
+} from '../../src/node/replica/transport/request-codec.ts';
 import {
   decodeResponse,
   encodeErrorResponse,
   encodeFailedInstall,
   encodeResponse,
-} from '../../src/node/transport/response-codec.ts';
-import { RequestParser, ResponseParser } from '../../src/node/transport/rpc-parser.ts';
-import * as records from '../../src/node/transport/rpc-records.ts';
+} from '../../src/node/replica/transport/response-codec.ts';
+import { RequestParser, ResponseParser } from '../../src/node/replica/transport/rpc-parser.ts';
+import * as records from '../../src/node/replica/transport/rpc-records.ts';
 import { type Codec, decode, decodePrefix, encode, text } from '../../src/shared/msgpack/codec.ts';
 
 interface Vector {

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readKeyFile } from '../../src/node/gossip/key-file.ts';
-import { readLocalAuthorities } from '../../src/node/managed/rotation-files.ts';
+import { readLocalAuthorities } from '../../src/node/security/managed/rotation-files.ts';
 import type { Machine } from './fleet.ts';
 
 export const ruleFor = (user: string): string => `p, ${user}, a, read\n`;

@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { nextCoverage } from '../../src/node/backup/coverage.ts';
 import { loadConfig } from '../../src/node/config/load-config.ts';
 import { noSubjects, type Subjects, withRestoredAccess } from '../../src/node/kv/subjects.ts';
 import { type TrustChange, withTrustChange } from '../../src/node/kv/trust.ts';
+import { nextCoverage } from '../../src/node/maintenance/backup/coverage.ts';
 import type { AccessState } from '../../src/node/server/administration/subject-changes.ts';
 import { notLeaderError } from '../../src/shared/cluster/leader-errors.ts';
 import { MokvError } from '../../src/shared/errors.ts';

@@ -2,10 +2,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { memberFileNames, readMemberFiles } from '../../src/node/invitations/member-files.ts';
-import { install } from '../../src/node/joining/install.ts';
 import { inheritTrust, type Trust, withoutMembership } from '../../src/node/kv/trust.ts';
+import {
+  memberFileNames,
+  readMemberFiles,
+} from '../../src/node/membership/invitations/member-files.ts';
 import { initNode } from '../../src/node/start/init-node.ts';
+import { install } from '../../src/node/start/joining/install.ts';
 import { ignoreMokvError } from '../../src/shared/errors.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { CapturedLog } from '../support/captured-log.ts';

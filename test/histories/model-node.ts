@@ -7,13 +7,13 @@ import { noSubjects, type Subjects } from '../../src/node/kv/subjects.ts';
 import {
   readInstalledVersions,
   writeInstalledVersions,
-} from '../../src/node/managed/installed-versions.ts';
-import { ManagedNode } from '../../src/node/managed/managed-node.ts';
-import { MemberRotation } from '../../src/node/managed/member-rotation.ts';
-import { readLocalAuthorities } from '../../src/node/managed/rotation-files.ts';
-import { sharedKeys } from '../../src/node/managed/shared-keys.ts';
-import { sharedPolicy } from '../../src/node/managed/shared-policy.ts';
-import { SharedState } from '../../src/node/managed/shared-state.ts';
+} from '../../src/node/security/managed/installed-versions.ts';
+import { ManagedNode } from '../../src/node/security/managed/managed-node.ts';
+import { MemberRotation } from '../../src/node/security/managed/member-rotation.ts';
+import { readLocalAuthorities } from '../../src/node/security/managed/rotation-files.ts';
+import { sharedKeys } from '../../src/node/security/managed/shared-keys.ts';
+import { sharedPolicy } from '../../src/node/security/managed/shared-policy.ts';
+import { SharedState } from '../../src/node/security/managed/shared-state.ts';
 import { openAuthorization } from '../../src/node/server/access/authorization.ts';
 import type { AccessWriter } from '../../src/node/server/administration/access-writer.ts';
 import type { LocalNode } from '../../src/node/server/local-node.ts';

@@ -4,10 +4,10 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { encodeHeaderBlock } from '../../src/node/http2/hpack-encoder.ts';
-import { Http2Socket } from '../../src/node/http2/http2-socket.ts';
-import type { ServerStream } from '../../src/node/http2/server-stream.ts';
-import { ConnectionScheduler } from '../../src/node/pacer/connection-scheduler.ts';
+import { ConnectionScheduler } from '../../src/node/runtime/pacer/connection-scheduler.ts';
+import { encodeHeaderBlock } from '../../src/node/server/http2/hpack-encoder.ts';
+import { Http2Socket } from '../../src/node/server/http2/http2-socket.ts';
+import type { ServerStream } from '../../src/node/server/http2/server-stream.ts';
 import { buildGoProgram, hasGo, hasGoModules } from './go-program.ts';
 
 const what = 'tests of HTTP/2 with h2spec';

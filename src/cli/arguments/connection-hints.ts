@@ -4,11 +4,11 @@ import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
 import { defaultCertDir, systemCertDir } from '../../client/contexts/local-node.ts';
 import { devSource, type ResolvedConnection } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
+import { errorChain } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { type Environment, variableNames } from '../environment.ts';
-import { errorChain } from '../errors.ts';
 
 /**
  * Returns a hint for a failed connection, based on where the connection settings came from. Returns undefined for other

@@ -10,12 +10,12 @@ import type { ClientOptions, KvClient } from '../../client/kv-client.ts';
 import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
 import { savedPinOptions } from '../../client/routing/saved-pin.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { formatRtt } from '../../shared/text/quantity.ts';
 import { redactSecrets } from '../../shared/text/secret-text.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { Declaration, Run } from '../command-context.ts';
-import { wrapError } from '../errors.ts';
 import { durationOption, type OptionsOf } from './flags.ts';
 import type { noteFlag } from './write-options.ts';
 

@@ -1,7 +1,7 @@
 import type { MokvError } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { wrapError } from '../errors.ts';
 import { partitionArguments } from './partition-arguments.ts';
 
 /** Adds a hint to a "too many arguments" error. `rest` holds the arguments after the command name. */

@@ -1,11 +1,11 @@
 import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { unreachableCodes } from '../../shared/failures.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, parseTtl, parseWholeNumber } from '../arguments/flags.ts';
 import { type CommandContext, defineCommand, type Run } from '../command-context.ts';
-import { unreachableCodes } from '../errors.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { isJson, printNote, write, writeLines } from '../output/output.ts';
 import {

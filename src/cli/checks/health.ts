@@ -9,6 +9,7 @@ import { unreachableFromClient } from '../../client/health/cluster-view.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -16,7 +17,6 @@ import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import { listNodes, type NodeTarget } from '../cluster/call-nodes.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { orFailure } from '../errors.ts';
 import { listFormats, printListing, printNote } from '../output/output.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 

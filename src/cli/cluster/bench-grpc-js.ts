@@ -13,8 +13,8 @@ import type { ResolvedConnection } from '../../client/contexts/resolve-connectio
 import '../../grpc-js/index.ts';
 import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure, unreachableCodes, wrapError } from '../../shared/failures.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
-import { orFailure, unreachableCodes, wrapError } from '../errors.ts';
 import type { Driver } from './bench-load.ts';
 
 const limits = {

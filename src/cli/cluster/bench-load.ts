@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createHistogram, type Histogram } from 'node:perf_hooks';
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
-import { orFailure } from '../errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 
 const limits = {
   /** Number of concurrent writes while populating the keys before the measurement. */

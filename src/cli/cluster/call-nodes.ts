@@ -4,11 +4,11 @@ import { memberNotFound } from '../../client/health/members.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure, wrapError } from '../../shared/failures.ts';
 import { type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun, Run } from '../command-context.ts';
-import { orFailure, wrapError } from '../errors.ts';
 import { isJson, printJsonList, writeLines } from '../output/output.ts';
 
 /** A node targeted by a command. */

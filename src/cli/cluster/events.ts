@@ -4,11 +4,11 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { parseSince } from '../arguments/as-of-options.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { orFailure } from '../errors.ts';
 import { printData, writeLines } from '../output/output.ts';
 import {
   callEach,

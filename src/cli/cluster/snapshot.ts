@@ -8,6 +8,7 @@ import {
 import { encodeOrigin } from '../../api/snapshot-head.ts';
 import { runWithRestarts } from '../../client/run-with-restarts.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
 import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../arguments/confirm.ts';
@@ -21,7 +22,6 @@ import {
   type LocalRun,
   type Run,
 } from '../command-context.ts';
-import { hasCode, wrapError } from '../errors.ts';
 import { fieldLines, printNote, printResult, printWarning } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';

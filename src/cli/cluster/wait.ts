@@ -15,11 +15,11 @@ import { backoffMs } from '../../shared/async/backoff.ts';
 import { faultTolerantVotersMin } from '../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { type ErrorCode, ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { hasCode, orFailure, unreachableCodes, wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag, parseWholeNumber } from '../arguments/flags.ts';
 import { defineCommand, type Run } from '../command-context.ts';
-import { hasCode, orFailure, unreachableCodes, wrapError } from '../errors.ts';
 import { printNote, printResult } from '../output/output.ts';
 
 const limits = {

@@ -10,6 +10,7 @@ import { readDevCluster } from '../../client/contexts/dev-cluster-file.ts';
 import { tokenSuffix } from '../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { describeValidityError } from '../../shared/net/certificate-validity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -18,7 +19,6 @@ import { flag } from '../arguments/flags.ts';
 import { readDocument } from '../arguments/read-input.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { wrapError } from '../errors.ts';
 import { printNote, printResult, printWarning } from '../output/output.ts';
 import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
 

@@ -8,11 +8,11 @@ import {
 } from '../../client/contexts/resolve-connection.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { hasCode } from '../../shared/failures.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { flag } from '../arguments/flags.ts';
 import { type LocalRun, type Run, withOptions } from '../command-context.ts';
-import { hasCode } from '../errors.ts';
 import { printListing, printResult } from '../output/output.ts';
 import { pinContext } from './change-contexts.ts';
 

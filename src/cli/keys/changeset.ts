@@ -1,7 +1,7 @@
 import type { CallOptions, NoteOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { orFailure } from '../errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 
 /**
  * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.

@@ -1,9 +1,9 @@
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
-import { orFailure } from '../errors.ts';
 import { isJson } from '../output/output.ts';
 import { samplesMax } from './key-selection.ts';
 import { keyToPaste } from './key-to-paste.ts';

@@ -1,9 +1,9 @@
 import { isIncompatible } from '../../client/connection/connection-failure.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
-import { orFailure } from '../errors.ts';
 import { printNote } from '../output/output.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 import type { NodeFlags } from './child-node.ts';

@@ -1,8 +1,8 @@
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { invitationPrefix } from '../../shared/text/secret-text.ts';
 import { commandIndex, flagLength, hasRedisHostFlag, withFlags } from '../arguments/argv.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
-import { orFailure } from '../errors.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { ignoreMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
-import { wrapError } from '../errors.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, serializeSettings } from './settings.ts';
 

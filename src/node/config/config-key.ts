@@ -1,5 +1,5 @@
 import type { StateLimits } from '../kv/state-limits.ts';
-import type { MemoryBudget } from '../memory/budget.ts';
+import type { MemoryBudget } from '../runtime/memory/budget.ts';
 import type { FleetLimits } from './fleet-limits.ts';
 import type { ValueRule } from './value-rules.ts';
 

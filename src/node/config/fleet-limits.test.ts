@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clientCosts, computeBudget } from '../memory/budget.ts';
+import { clientCosts, computeBudget } from '../runtime/memory/budget.ts';
 import { clientBytesOf, computeFleetLimits } from './fleet-limits.ts';
 
 const memoryOf = (gibibytes: number) =>

@@ -1,4 +1,4 @@
-import { clientCosts, type MemoryBudget } from '../memory/budget.ts';
+import { clientCosts, type MemoryBudget } from '../runtime/memory/budget.ts';
 
 const costs = {
   /** Estimated memory per client: one connection plus a few long-lived streams. */

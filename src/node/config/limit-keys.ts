@@ -1,4 +1,4 @@
-import { computeStoreBudget } from '../memory/budget.ts';
+import { computeStoreBudget } from '../runtime/memory/budget.ts';
 import type { ConfigKey, DefaultsContext } from './config-key.ts';
 import { countRule, sizeRule } from './value-rules.ts';
 

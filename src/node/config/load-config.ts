@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
-import { computeBudget, computeStateLimits } from '../memory/budget.ts';
-import { detectMemory } from '../memory/detect-memory.ts';
+import { computeBudget, computeStateLimits } from '../runtime/memory/budget.ts';
+import { detectMemory } from '../runtime/memory/detect-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
 import { advertisedValues, detectedAddresses, localAddressToward } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';

@@ -1,8 +1,8 @@
 import { formatHostPort, isLoopback } from '../../shared/net/host-port.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
-import { computeStoreBudget, longLivedBytesOf, storeBytesMin } from '../memory/budget.ts';
-import { moreMemoryHint } from '../memory/check-fit.ts';
+import { computeStoreBudget, longLivedBytesOf, storeBytesMin } from '../runtime/memory/budget.ts';
+import { moreMemoryHint } from '../runtime/memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
 
 /** One-line startup warnings for a node without TLS. */

@@ -1,6 +1,6 @@
 import { quoted } from '../../shared/text/quoted.ts';
+import { EventLimiter } from '../replica/transport/transport-event.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { EventLimiter } from '../transport/transport-event.ts';
 import type { GossipEvent, Member } from './core/output.ts';
 import type { GossipTransportEvent } from './transport/gossip-transport.ts';
 import { formatEndpoint } from './transport/ip-address.ts';

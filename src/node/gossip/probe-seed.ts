@@ -8,7 +8,7 @@ import {
   isLoopback,
   isWildcardAddress,
 } from '../../shared/net/host-port.ts';
-import { isRaftPort } from '../transport/dial-peer.ts';
+import { isRaftPort } from '../replica/transport/dial-peer.ts';
 import { resolveEndpoints } from './addresses.ts';
 import { decodeTags } from './core/codec/tags.ts';
 import type { Endpoint } from './core/messages.ts';

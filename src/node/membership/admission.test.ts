@@ -7,11 +7,11 @@ import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Member } from '../gossip/core/output.ts';
-import { fixedBudget } from '../memory/member-budget.ts';
-import { StoreQuota } from '../memory/store-quota.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
+import { fixedBudget } from '../runtime/memory/member-budget.ts';
+import { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { Admission } from './admission.ts';
 
 const MiB = 1024 * 1024;

@@ -4,13 +4,13 @@ import { messageOf } from '../../shared/errors.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
-import { checkCapacity, checkStoreFits } from '../memory/check-fit.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
 import { isVoter } from '../raft/membership/configuration.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { checkCapacity, checkStoreFits } from '../runtime/memory/check-fit.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { exists, writeDataFile } from '../storage/directory.ts';
 import type { GossipAccess } from './gossip-access.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import type { AddressOwner } from '../transport/probe-peer.ts';
+import type { AddressOwner } from '../replica/transport/probe-peer.ts';
 import { watchForDuplicate } from './duplicate-node.ts';
 
 describe('a node registered at a different address', () => {

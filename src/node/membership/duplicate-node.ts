@@ -4,9 +4,9 @@ import { gossipTags } from '../gossip/tags.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { RaftTransport } from '../replica/transport/raft-transport.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
-import type { RaftTransport } from '../transport/raft-transport.ts';
 
 const limits = { pollMs: 500 } as const;
 

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
-import type { ProbedPeer } from '../transport/probe-peer.ts';
+import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { MemberChanges } from './member-changes.ts';
 
 const other = 'fedcba9876543210';

@@ -27,9 +27,9 @@ import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import { toRejectionError } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
-import type { ProbedPeer } from '../transport/probe-peer.ts';
 import { isNewMember } from './admission.ts';
 import { PendingVoters } from './pending-voters.ts';
 

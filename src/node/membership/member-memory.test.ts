@@ -5,9 +5,9 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Command } from '../kv/commands/command.ts';
 import { Store } from '../kv/store.ts';
-import { computeMemberBudget } from '../memory/member-budget.ts';
-import { MemoryPool } from '../memory/pool.ts';
-import { StoreQuota } from '../memory/store-quota.ts';
+import { computeMemberBudget } from '../runtime/memory/member-budget.ts';
+import { MemoryPool } from '../runtime/memory/pool.ts';
+import { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { encodeMemoryTag, type MemberMemoryOptions, trackMemberMemory } from './member-memory.ts';
 
 const MiB = 1024 * 1024;

@@ -9,17 +9,17 @@ import {
   type StoreCeiling,
   stateBytesMin,
 } from '../kv/state-limits.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { StoreSummary } from '../replica/store-summary.ts';
+import { Interval } from '../runtime/interval.ts';
+import type { Logger } from '../runtime/logger.ts';
 import {
   computeMemberBudget,
   fixedBudget,
   type MemberBudget,
   withoutClients,
-} from '../memory/member-budget.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
-import type { Replica } from '../replica/replica.ts';
-import type { StoreSummary } from '../replica/store-summary.ts';
-import { Interval } from '../runtime/interval.ts';
-import type { Logger } from '../runtime/logger.ts';
+} from '../runtime/memory/member-budget.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { type Admission, type Exemption, exemptions } from './admission.ts';
 import type { GossipAccess } from './gossip-access.ts';
 import { isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';

@@ -5,10 +5,10 @@ import type { Member } from '../gossip/core/output.ts';
 import { formatIp } from '../gossip/transport/ip-address.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
+import type { Peer } from '../replica/transport/dial-peer.ts';
+import type { RaftTransport } from '../replica/transport/raft-transport.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
-import type { Peer } from '../transport/dial-peer.ts';
-import type { RaftTransport } from '../transport/raft-transport.ts';
 
 const limits = {
   /**

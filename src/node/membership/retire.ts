@@ -7,9 +7,9 @@ import { diskMs } from '../raft/freshness.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { RaftTransport } from '../replica/transport/raft-transport.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
-import type { RaftTransport } from '../transport/raft-transport.ts';
 
 /** A leadership transfer has two phases: the target catches up, then wins the election and commits its first entry. */
 const limits = {

@@ -1,4 +1,4 @@
-import { consumers, type MemoryPool } from '../memory/pool.ts';
+import { consumers, type MemoryPool } from '../runtime/memory/pool.ts';
 import type { MetricFamily } from './metric-families.ts';
 
 interface QueueCounts {

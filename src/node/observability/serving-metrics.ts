@@ -2,7 +2,7 @@ import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';

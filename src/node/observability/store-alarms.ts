@@ -1,7 +1,7 @@
 import { formatBytes } from '../../shared/text/quantity.ts';
-import { moreMemoryHint } from '../memory/check-fit.ts';
-import type { DetectedMemory } from '../memory/detect-memory.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
+import { moreMemoryHint } from '../runtime/memory/check-fit.ts';
+import type { DetectedMemory } from '../runtime/memory/detect-memory.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import type { Alarm } from './alarms.ts';
 
 /** Matches the MokvStoreNearlyFull alert threshold. */

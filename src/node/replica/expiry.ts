@@ -3,7 +3,7 @@ import type { Command } from '../kv/commands/command.ts';
 import { isOneKey } from '../kv/key-range.ts';
 import type { Store } from '../kv/store.ts';
 import { usedRanges } from '../kv/used-ranges.ts';
-import { pacing } from '../pacer/pacer.ts';
+import { pacing } from '../runtime/pacer/pacer.ts';
 
 const limits = {
   /**

@@ -1,5 +1,5 @@
-import { type Pacer, pacing } from '../pacer/pacer.ts';
 import type { LogCapacity } from '../raft/compaction.ts';
+import { type Pacer, pacing } from '../runtime/pacer/pacer.ts';
 
 const limits = {
   /**

@@ -1,12 +1,12 @@
 import type { Footprint } from '../kv/footprint.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
 import type { Store } from '../kv/store.ts';
-import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import type { Write } from '../raft/persistence.ts';
+import type { Pacer } from '../runtime/pacer/pacer.ts';
 
 /** Called exactly once, synchronously or asynchronously, with an error or a result. */
 export type Done<Result> = (error: Error | undefined, result: Result | undefined) => void;

@@ -2,12 +2,12 @@ import { MokvError } from '../../shared/errors.ts';
 import { alternatingBuffers, drainSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
 import { treesOf } from '../kv/store-state.ts';
-import type { PinnedViews } from '../memory/pinned-views.ts';
-import type { MemoryPool } from '../memory/pool.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { entryOverheadBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { CatchUpLimits } from '../raft/state.ts';
+import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
+import type { MemoryPool } from '../runtime/memory/pool.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 
 /** Thresholds on log growth since the last snapshot that trigger the next snapshot. */

@@ -1,6 +1,6 @@
 import type { Store } from '../kv/store.ts';
-import type { MemoryPool } from '../memory/pool.ts';
 import type { Raft } from '../raft/raft.ts';
+import type { MemoryPool } from '../runtime/memory/pool.ts';
 
 /**
  * Reports the store's and the Raft core's usage to the memory pool, which they cannot access directly. Also updates the

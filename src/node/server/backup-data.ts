@@ -4,7 +4,7 @@ import type { ByteString } from '../../shared/keys/byte-string.ts';
 import { rangeOfPrefix } from '../kv/key-range.ts';
 import { drainKeys } from '../kv/snapshot/snapshot-writer.ts';
 import { type StoreView, treesOf } from '../kv/store-state.ts';
-import type { Reader } from '../memory/pinned-views.ts';
+import type { Reader } from '../runtime/memory/pinned-views.ts';
 import type { LocalNode, Spool } from './local-node.ts';
 
 type BackupSource = Pick<LocalNode, 'views' | 'spools'>;

@@ -8,12 +8,12 @@ import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Subjects } from '../kv/subjects.ts';
 import type { Item } from '../kv/tree/items.ts';
-import type { PinnedViews } from '../memory/pinned-views.ts';
-import type { MemoryPool } from '../memory/pool.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
-import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
+import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
+import type { MemoryPool } from '../runtime/memory/pool.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
+import type { Pacer } from '../runtime/pacer/pacer.ts';
 
 /** The clock used for key expiry. */
 export interface StoreClock {

@@ -5,8 +5,8 @@ import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { logLevels } from '../observability/logger.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import { Interval } from '../runtime/interval.ts';
+import { certificateInfos } from '../security/tls/certificate-reports.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
-import { certificateInfos } from '../tls/certificate-reports.ts';
 import { fromCallback } from './local-node.ts';
 import type { NodeParts } from './node-parts.ts';
 

@@ -18,9 +18,9 @@ import {
   updateManagedFile,
 } from '../config/managed-file.ts';
 import type { ManagedConfig } from '../config/node-config.ts';
-import { localEndpoint } from '../managed/managed-directory.ts';
-import { readSigner, wantedHosts } from '../managed/own-certificates.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { localEndpoint } from '../security/managed/managed-directory.ts';
+import { readSigner, wantedHosts } from '../security/managed/own-certificates.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner } from '../storage/node-file.ts';
 import { checkPathsAndAddresses, prepareStart, warnOfEmptyInputs } from './prepare-start.ts';

@@ -5,9 +5,9 @@ import type { RevisionChange } from '../kv/history/history.ts';
 import type { Store } from '../kv/store.ts';
 import type { Trust } from '../kv/trust.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
-import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { isLeader } from '../server/grpc/leader-calls.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../server/local-node.ts';
 

@@ -1,27 +1,27 @@
-import type { AuditLog } from '../audit/audit-log.ts';
-import type { Spools } from '../backup/spool.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Trust } from '../kv/trust.ts';
-import type { ManagedNode } from '../managed/managed-node.ts';
+import type { Spools } from '../maintenance/backup/spool.ts';
+import type { ConsistencyCheck } from '../maintenance/verification/consistency-check.ts';
 import type { Admission } from '../membership/admission.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
-import type { MemoryPool } from '../memory/pool.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Readiness } from '../observability/readiness.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { RaftTransport } from '../replica/transport/raft-transport.ts';
 import type { Logger } from '../runtime/logger.ts';
+import type { MemoryPool } from '../runtime/memory/pool.ts';
+import type { AuditLog } from '../security/audit/audit-log.ts';
+import type { ManagedNode } from '../security/managed/managed-node.ts';
+import type { Certificates } from '../security/tls/certificates.ts';
+import type { Revocations } from '../security/tls/revocations.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { DiskReserve } from '../storage/disk-reserve.ts';
 import type { Storage } from '../storage/storage.ts';
-import type { Certificates } from '../tls/certificates.ts';
-import type { Revocations } from '../tls/revocations.ts';
-import type { RaftTransport } from '../transport/raft-transport.ts';
-import type { ConsistencyCheck } from '../verification/consistency-check.ts';
 import type { ChangeFeed } from './local-node.ts';
 
 export interface StartNodeOptions {

@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { newDataDirectory, removeDataDirectories } from '../../../test/support/data-directory.ts';
-import { computeBudget } from '../memory/budget.ts';
-import { detectMemory } from '../memory/detect-memory.ts';
 import { entryTypes } from '../raft/entry.ts';
 import { encodeConfiguration } from '../raft/membership/configuration.ts';
+import { computeBudget } from '../runtime/memory/budget.ts';
+import { detectMemory } from '../runtime/memory/detect-memory.ts';
 import { openData } from './replica-disk.ts';
 
 afterEach(removeDataDirectories);

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { rejectUnusableAuditFile } from '../audit/open-audit.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
@@ -12,20 +11,21 @@ import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
-import { rejectUnfinishedJoin } from '../invitations/join-file.ts';
+import { rejectUnfinishedJoin } from '../membership/invitations/join-file.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { rejectUnusableAuditFile } from '../security/audit/open-audit.ts';
 import {
   checkRememberedData,
   markNewAuthority,
   renewAtStartup,
   type StartupRenewal,
-} from '../managed/prepare-managed.ts';
-import type { Logger } from '../runtime/logger.ts';
+} from '../security/managed/prepare-managed.ts';
+import { Revocations } from '../security/tls/revocations.ts';
 import { parseAclModel } from '../server/access/acl-model.ts';
 import { policyCopyPath, readRules, readText } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner, rejectForeignData } from '../storage/node-file.ts';
-import { Revocations } from '../tls/revocations.ts';
 import { checkGossipKey } from './start-gossip.ts';
 
 const limits = { backupDirectoryMs: 3000 } as const;

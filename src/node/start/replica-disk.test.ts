@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
+import { Pacer } from '../runtime/pacer/pacer.ts';
 import type { Storage } from '../storage/storage.ts';
 import { fromCallback } from './local-node.ts';
 import { createProgressLogger, replicaDisk } from './replica-disk.ts';

@@ -1,8 +1,8 @@
 import { messageOf } from '../../shared/errors.ts';
-import { backupMetrics, coverageMetric } from '../backup/backup-metrics.ts';
-import { readRecord } from '../backup/backup-record.ts';
-import { Backups } from '../backup/backups.ts';
-import { CoverageRecorder } from '../backup/coverage-recorder.ts';
+import { backupMetrics, coverageMetric } from '../maintenance/backup/backup-metrics.ts';
+import { readRecord } from '../maintenance/backup/backup-record.ts';
+import { Backups } from '../maintenance/backup/backups.ts';
+import { CoverageRecorder } from '../maintenance/backup/coverage-recorder.ts';
 import { watchRestoredNode } from '../membership/restored-node.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
-import { formatSettingsTag } from '../backup/coverage.ts';
 import { configKeys } from '../config/config-keys.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
 import { readKeyFile } from '../gossip/key-file.ts';
+import { formatSettingsTag } from '../maintenance/backup/coverage.ts';
 import {
   bootstrapWith,
   foundersTag,

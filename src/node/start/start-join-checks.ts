@@ -12,9 +12,9 @@ import {
   SecondClusterGuard,
 } from '../membership/join-checks/second-cluster.ts';
 import type { JoinProblem } from '../membership/join-checks/seed-problems.ts';
+import type { Peer } from '../replica/transport/dial-peer.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import type { Peer } from '../transport/dial-peer.ts';
 import type { NodeParts } from './node-parts.ts';
 
 /** All values scale with the election timeout. */

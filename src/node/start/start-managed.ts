@@ -1,7 +1,7 @@
 import { managedFileIn } from '../config/managed-file.ts';
-import type { ClusterFacts } from '../managed/managed-node.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
+import type { ClusterFacts } from '../security/managed/managed-node.ts';
 import { watchFiles } from '../server/access/file-watcher.ts';
 import { findRevocation } from '../server/access/users/revoked-certificates.ts';
 import type { NodeParts } from './node-parts.ts';

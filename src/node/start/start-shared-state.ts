@@ -1,12 +1,15 @@
-import { readInstalledVersions, writeInstalledVersions } from '../managed/installed-versions.ts';
-import { commitKeysRpc, keyChanges } from '../managed/key-changes.ts';
-import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../managed/key-exchange.ts';
-import { MemberRotation } from '../managed/member-rotation.ts';
-import { sharedKeys } from '../managed/shared-keys.ts';
-import { sharedPolicy } from '../managed/shared-policy.ts';
-import { SharedState } from '../managed/shared-state.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
+import {
+  readInstalledVersions,
+  writeInstalledVersions,
+} from '../security/managed/installed-versions.ts';
+import { commitKeysRpc, keyChanges } from '../security/managed/key-changes.ts';
+import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../security/managed/key-exchange.ts';
+import { MemberRotation } from '../security/managed/member-rotation.ts';
+import { sharedKeys } from '../security/managed/shared-keys.ts';
+import { sharedPolicy } from '../security/managed/shared-policy.ts';
+import { SharedState } from '../security/managed/shared-state.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
 import type { KeyChanges } from '../server/administration/gossip-service.ts';
 import type { LeaderCalls } from '../server/grpc/leader-calls.ts';

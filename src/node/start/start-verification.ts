@@ -1,8 +1,8 @@
+import { ConsistencyCheck, startEmptyHint } from '../maintenance/verification/consistency-check.ts';
+import { FileScrub } from '../maintenance/verification/file-scrub.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { ConsistencyCheck, startEmptyHint } from '../verification/consistency-check.ts';
-import { FileScrub } from '../verification/file-scrub.ts';
 import { fromCallback } from './local-node.ts';
 import type { BaseParts, NodeParts } from './node-parts.ts';
 

@@ -44,8 +44,8 @@ describe('readSmallFile', () => {
     ).toEqual([
       'src/cli/keys/run/files/staged-file.ts',
       'src/node/config/advertised-addresses.ts',
-      'src/node/memory/headroom.ts',
-      'src/node/memory/linux-limits.ts',
+      'src/node/runtime/memory/headroom.ts',
+      'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
       'src/shared/processes/process-table.ts',

@@ -1,13 +1,13 @@
 import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
-import { replayLog } from '../../../src/node/offline/offline-data.ts';
-import { planRecovery, toRecoverable } from '../../../src/node/offline/recover-data.ts';
 import { entryTypes } from '../../../src/node/raft/entry.ts';
 import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { Output, RaftEvent } from '../../../src/node/raft/output.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { ReplicaObserver } from '../../../src/node/replica/ports.ts';
+import { replayLog } from '../../../src/node/start/offline/offline-data.ts';
+import { planRecovery, toRecoverable } from '../../../src/node/start/offline/recover-data.ts';
 import { loadStore, saveSnapshot } from '../../../src/node/start/replica-disk.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { LogView } from '../checkers/log-view.ts';

@@ -1,9 +1,9 @@
 import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
-import type { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { Done, ReplicaDisk, Reserve } from '../../../src/node/replica/ports.ts';
+import type { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import { replicaDisk, saveSnapshot } from '../../../src/node/start/replica-disk.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import type { RunningProcess, SnapshotReceivingDisk, World } from '../world.ts';
@@ -132,7 +132,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     );
   }
 
-  /** Replaces the log files, as src/node/verification/file-scrub.ts does when it finds corruption. */
+  /** Replaces the log files, as src/node/maintenance/verification/file-scrub.ts does when it finds corruption. */
   renewLog(): void {
     const process = this.#process;
     if (this.#isRenewing || !process.replica.hasStore) return;

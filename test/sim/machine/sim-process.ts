@@ -1,6 +1,5 @@
 import type { KeyRange } from '../../../src/node/kv/key-range.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
-import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
 import {
   isRequest,
@@ -13,6 +12,7 @@ import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import { snapshotLimitsOf } from '../../../src/node/replica/snapshots.ts';
+import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';

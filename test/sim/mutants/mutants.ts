@@ -41,11 +41,15 @@ export const mutants: readonly Mutant[] = [
     }),
     scenario: 'cluster-rejected-snapshot.txt',
   },
-  one('a member is dialed only at its configured address', 'src/node/transport/peer-client.ts', {
-    'const address = lastSeen ?? configured;':
-      'const address = lastSeen === undefined ? configured : configured;',
-  }),
-  one('a recovered cluster keeps the old cluster ID', 'src/node/offline/recover-data.ts', {
+  one(
+    'a member is dialed only at its configured address',
+    'src/node/replica/transport/peer-client.ts',
+    {
+      'const address = lastSeen ?? configured;':
+        'const address = lastSeen === undefined ? configured : configured;',
+    },
+  ),
+  one('a recovered cluster keeps the old cluster ID', 'src/node/start/offline/recover-data.ts', {
     'id: newClusterId(random)': 'id: data.cluster?.id ?? newClusterId(random)',
   }),
   one('a relocated node waits forever for a leader', `${raft}/membership/relocation.ts`, {
@@ -113,7 +117,7 @@ export const mutants: readonly Mutant[] = [
         replace: 'const leaderCommit = commitIndex;',
       },
       {
-        file: 'src/node/transport/request-codec.ts',
+        file: 'src/node/replica/transport/request-codec.ts',
         find: 'leaderCommit <= prevLogIndex + entries.length,',
         replace: 'leaderCommit >= 0 && prevLogIndex + entries.length >= 0,',
       },

@@ -4,13 +4,13 @@ import type {
   RaftRequest,
   RaftResponse,
 } from '../../../src/node/raft/messages.ts';
-import { PeerAddress } from '../../../src/node/transport/peer-client.ts';
+import { PeerAddress } from '../../../src/node/replica/transport/peer-client.ts';
 import type { Connection, RunningProcess, SimMachine, SimNetwork, World } from '../world.ts';
 import { Links } from './links.ts';
 import { Outbound } from './peer-connection.ts';
 import { SnapshotTransfer } from './snapshot-transfer.ts';
 
-/** A process's connections to one address, mirroring src/node/transport/peer-client.ts. */
+/** A process's connections to one address, mirroring src/node/replica/transport/peer-client.ts. */
 interface Peer {
   /** Resolves the machine that dialing this peer would reach. */
   readonly look: (request: RaftRequest) => SimMachine | undefined;
@@ -133,7 +133,7 @@ export class Network implements SimNetwork {
     return peer;
   }
 
-  /** Resolves peers like src/node/transport/raft-transport.ts. Comparing IDs stands in for the certificate check. */
+  /** Resolves peers like src/node/replica/transport/raft-transport.ts. Comparing IDs stands in for the certificate check. */
   #createResolver({ machine }: RunningProcess): Peer['look'] {
     const peerAddress = new PeerAddress();
     return ({ to, toAddress }) => {

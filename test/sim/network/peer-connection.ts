@@ -1,9 +1,12 @@
 import { isBusy, type RaftRequest, type RaftResponse } from '../../../src/node/raft/messages.ts';
-import { ResponseQueue } from '../../../src/node/transport/inbound-connection.ts';
-import { ReconnectBackoff } from '../../../src/node/transport/peer-connection.ts';
-import { decodeRequest, encodeRequest } from '../../../src/node/transport/request-codec.ts';
-import { decodeResponse, encodeResponse } from '../../../src/node/transport/response-codec.ts';
-import { RequestParser, ResponseParser } from '../../../src/node/transport/rpc-parser.ts';
+import { ResponseQueue } from '../../../src/node/replica/transport/inbound-connection.ts';
+import { ReconnectBackoff } from '../../../src/node/replica/transport/peer-connection.ts';
+import { decodeRequest, encodeRequest } from '../../../src/node/replica/transport/request-codec.ts';
+import {
+  decodeResponse,
+  encodeResponse,
+} from '../../../src/node/replica/transport/response-codec.ts';
+import { RequestParser, ResponseParser } from '../../../src/node/replica/transport/rpc-parser.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { Connection, RunningProcess, SimMachine, World } from '../world.ts';
 import { Stream } from './stream.ts';
@@ -26,7 +29,7 @@ interface Open {
 }
 
 /**
- * A pipelined outbound connection, mirroring src/node/transport/peer-connection.ts. It dials lazily, and any error
+ * A pipelined outbound connection, mirroring src/node/replica/transport/peer-connection.ts. It dials lazily, and any error
  * fails all pending requests.
  */
 export class Outbound {
@@ -115,7 +118,7 @@ export class Outbound {
     }
   }
 
-  /** Extends append deadlines while the peer reports a disk write, like src/node/transport/peer-client.ts. */
+  /** Extends append deadlines while the peer reports a disk write, like src/node/replica/transport/peer-client.ts. */
   #answered(response: RaftResponse): void {
     if (this.#log && isBusy(response)) {
       const { scheduler, profile } = this.#world;
@@ -250,7 +253,7 @@ class Inbound implements Connection {
 
 /**
  * If requests never hit the byte limit, leaders batch by entry count alone, like hashicorp/raft. In that case, passes
- * the batch limit to the receiver, as src/node/transport/hashicorp-compat.ts does.
+ * the batch limit to the receiver, as src/node/replica/transport/hashicorp-compat.ts does.
  */
 function withBatchLimit(request: RaftRequest, { profile }: World): RaftRequest {
   const { settings, workload } = profile;

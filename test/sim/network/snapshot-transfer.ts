@@ -1,6 +1,9 @@
 import type { InstallSnapshot } from '../../../src/node/raft/messages.ts';
-import { decodeRequest, encodeRequest } from '../../../src/node/transport/request-codec.ts';
-import { decodeResponse, encodeResponse } from '../../../src/node/transport/response-codec.ts';
+import { decodeRequest, encodeRequest } from '../../../src/node/replica/transport/request-codec.ts';
+import {
+  decodeResponse,
+  encodeResponse,
+} from '../../../src/node/replica/transport/response-codec.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { RunningProcess, SimMachine, World } from '../world.ts';
 import { Stream } from './stream.ts';

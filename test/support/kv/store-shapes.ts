@@ -5,8 +5,8 @@ import type { Command, SetWrite } from '../../../src/node/kv/commands/command.ts
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
 import type { AuthorFields } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
-import { computeBudget } from '../../../src/node/memory/budget.ts';
-import { limitHeapGrowth } from '../../../src/node/memory/heap-growth.ts';
+import { computeBudget } from '../../../src/node/runtime/memory/budget.ts';
+import { limitHeapGrowth } from '../../../src/node/runtime/memory/heap-growth.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';

@@ -2,7 +2,6 @@ import type { Footprint } from '../../../src/node/kv/footprint.ts';
 import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
 import { Store } from '../../../src/node/kv/store.ts';
-import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
@@ -12,6 +11,7 @@ import { defaultRaftSettings, type RaftSettings } from '../../../src/node/raft/s
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { SnapshotLimits } from '../../../src/node/replica/snapshots.ts';
+import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { poolWithLimits } from '../server/memory-pool.ts';
 import { bootstrapWrite, RaftDisk } from './raft-disk.ts';

@@ -1,8 +1,8 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { encodeMessageFrame } from '../../../src/api/message-frame.ts';
-import { encodeHeaderBlock } from '../../../src/node/http2/hpack-encoder.ts';
-import { flag, frameType } from '../../../src/node/http2/protocol.ts';
+import { encodeHeaderBlock } from '../../../src/node/server/http2/hpack-encoder.ts';
+import { flag, frameType } from '../../../src/node/server/http2/protocol.ts';
 import { data, frame, greeting, number } from '../transport/http2-frames.ts';
 
 // Generates almost-valid requests, which exercise the deeper parsers. Random bytes would fail the first check.

@@ -1,5 +1,5 @@
-import { invitationRpcs } from '../../../src/node/invitations/invitation-rpcs.ts';
-import type { InvitationParts } from '../../../src/node/invitations/invitation-service.ts';
+import { invitationRpcs } from '../../../src/node/membership/invitations/invitation-rpcs.ts';
+import type { InvitationParts } from '../../../src/node/membership/invitations/invitation-service.ts';
 import type { ClusterUsers } from '../../../src/node/server/access/users/cluster-users.ts';
 import { AccessWriter } from '../../../src/node/server/administration/access-writer.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';

@@ -6,8 +6,8 @@ import { status } from '@grpc/grpc-js';
 import { toCallStatus } from '../../../src/api/error-status.ts';
 import { mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
-import { ConnectionScheduler } from '../../../src/node/pacer/connection-scheduler.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
+import { ConnectionScheduler } from '../../../src/node/runtime/pacer/connection-scheduler.ts';
 import {
   allowAll,
   anonymousAuthentication,

@@ -1,6 +1,10 @@
 import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
-import { computeBudget, type Floors, type MemoryBudget } from '../../../src/node/memory/budget.ts';
-import { type Consumer, MemoryPool } from '../../../src/node/memory/pool.ts';
+import {
+  computeBudget,
+  type Floors,
+  type MemoryBudget,
+} from '../../../src/node/runtime/memory/budget.ts';
+import { type Consumer, MemoryPool } from '../../../src/node/runtime/memory/pool.ts';
 
 /** Creates a large memory pool. `sizes` overrides parts of its budget. */
 export function memoryPool(sizes: Partial<MemoryBudget> = {}): MemoryPool {

@@ -1,5 +1,5 @@
-import { fixedBudget } from '../../../src/node/memory/member-budget.ts';
-import { type QuotaStore, StoreQuota } from '../../../src/node/memory/store-quota.ts';
+import { fixedBudget } from '../../../src/node/runtime/memory/member-budget.ts';
+import { type QuotaStore, StoreQuota } from '../../../src/node/runtime/memory/store-quota.ts';
 
 /** The quota of a node with plenty of memory and this `store-bytes-max`. */
 export function fixedQuota(store: () => QuotaStore, storeBytesMax = 0): StoreQuota {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Spools } from '../../../src/node/backup/spool.ts';
+import { Spools } from '../../../src/node/maintenance/backup/spool.ts';
 import { DiskReserve } from '../../../src/node/storage/disk-reserve.ts';
 
 /** A stub for tests in which backups never need to spool to disk. */

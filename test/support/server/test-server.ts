@@ -5,14 +5,17 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
-import { CoverageRecorder, dismissBackupsRpc } from '../../../src/node/backup/coverage-recorder.ts';
-import type { MemoryPool } from '../../../src/node/memory/pool.ts';
+import {
+  CoverageRecorder,
+  dismissBackupsRpc,
+} from '../../../src/node/maintenance/backup/coverage-recorder.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { readUsage } from '../../../src/node/observability/resource-usage.ts';
-import { ConnectionScheduler } from '../../../src/node/pacer/connection-scheduler.ts';
+import type { MemoryPool } from '../../../src/node/runtime/memory/pool.ts';
+import { ConnectionScheduler } from '../../../src/node/runtime/pacer/connection-scheduler.ts';
 import { Authentication } from '../../../src/node/server/access/authentication.ts';
 import {
   type Authorization,

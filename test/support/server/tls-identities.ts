@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
+import { createUserSigner } from '../../../src/node/security/tls/user-signer.ts';
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import type { UserSigner } from '../../../src/node/server/administration/user-certificates.ts';
-import { createUserSigner } from '../../../src/node/tls/user-signer.ts';
 import {
   type CertificateWithKey,
   createAuthority,

@@ -1,7 +1,7 @@
-import { ServerConnection } from '../../../src/node/http2/connection.ts';
-import { encodeHeaderBlock, noDynamicTable } from '../../../src/node/http2/hpack-encoder.ts';
-import { flag, frameType } from '../../../src/node/http2/protocol.ts';
-import type { ServerStream } from '../../../src/node/http2/server-stream.ts';
+import { ServerConnection } from '../../../src/node/server/http2/connection.ts';
+import { encodeHeaderBlock, noDynamicTable } from '../../../src/node/server/http2/hpack-encoder.ts';
+import { flag, frameType } from '../../../src/node/server/http2/protocol.ts';
+import type { ServerStream } from '../../../src/node/server/http2/server-stream.ts';
 import { framesIn, greeting, type PlainFrame } from './http2-frames.ts';
 
 const head = encodeHeaderBlock([[':status', '200']]);

@@ -1,5 +1,5 @@
-import { encodeHeaderBlock } from '../../../src/node/http2/hpack-encoder.ts';
-import { clientPreface, flag, frameType } from '../../../src/node/http2/protocol.ts';
+import { encodeHeaderBlock } from '../../../src/node/server/http2/hpack-encoder.ts';
+import { clientPreface, flag, frameType } from '../../../src/node/server/http2/protocol.ts';
 
 export interface PlainFrame {
   readonly type: number;

@@ -7,9 +7,9 @@ import type { RaftMessage, RaftRequest, RaftResponse } from '../../../src/node/r
 import {
   RaftTransport,
   type RaftTransportOptions,
-} from '../../../src/node/transport/raft-transport.ts';
-import type { TransportEvent } from '../../../src/node/transport/transport-event.ts';
-import type { TransportSecurity } from '../../../src/node/transport/transport-security.ts';
+} from '../../../src/node/replica/transport/raft-transport.ts';
+import type { TransportEvent } from '../../../src/node/replica/transport/transport-event.ts';
+import type { TransportSecurity } from '../../../src/node/replica/transport/transport-security.ts';
 import { createAuthority, type Identity, issueIdentity } from '../../../src/pki/authority.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';

@@ -3,9 +3,9 @@ import type { AccessClient } from '../../../client/administration/access-client.
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printNote, printWarning, writeLines } from '../../output/output.ts';
 import {
   callEach,

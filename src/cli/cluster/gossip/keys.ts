@@ -2,6 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -14,7 +15,6 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printNote, printResult, printWarning, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 

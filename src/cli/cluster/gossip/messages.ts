@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import type { mokv } from '../../../api/gen/messages.js';
+import { hasCode } from '../../../shared/failures.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readValue } from '../../arguments/read-input.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
 import { printData, printResult } from '../../output/output.ts';
 import { poolCells, poolMemberSchema, poolRecord } from './pool-member.ts';
 

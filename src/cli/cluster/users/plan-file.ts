@@ -10,6 +10,7 @@ import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { readUserAuthority } from '../../../pki/ca-directory.ts';
 import { canceled } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { type PemCertificate, parseCertificates } from '../../../shared/formats/pem.ts';
 import {
@@ -19,7 +20,6 @@ import {
   parseHostPort,
 } from '../../../shared/net/host-port.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import type { FileOptions } from './credential-flags.ts';
 
 export interface FilePlan {

@@ -1,10 +1,10 @@
 import type { LeaseInfo } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { type ConfirmOptions, confirm, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printNote, printResult, printWarning } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {

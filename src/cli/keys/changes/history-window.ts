@@ -6,8 +6,8 @@ import type {
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
-import { orFailure } from '../../errors.ts';
 import { peek } from '../read-keys.ts';
 import { extractChanges, type KeyChange } from './change-output.ts';
 

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { wrapError } from '../../errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 
 /**
  * Implements `watch --idle`. A quiet stream doesn't prove that nothing changed, because the node may be partitioned or

@@ -1,6 +1,7 @@
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure, wrapError } from '../../../shared/failures.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags } from '../../arguments/confirm.ts';
@@ -8,7 +9,6 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, wrapError } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';

@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { rethrowFileError } from '../../../shared/files/file-error.ts';
 import {
   type JsonRecord,
@@ -8,7 +9,6 @@ import {
 } from '../../arguments/json-records.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { hasCode, wrapError } from '../../errors.ts';
 import { parseEmptyKeys } from './empty-keys.ts';
 import { readEnv } from './env-file.ts';
 import { FileContent } from './file-content.ts';

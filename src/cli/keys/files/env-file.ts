@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { malformedInputError } from '../../../shared/failures.ts';
 import { positionAt } from '../../../shared/formats/text.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { malformedInputError } from '../../errors.ts';
 import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { envAssignment, type FileOptions } from './file-format.ts';

@@ -1,5 +1,6 @@
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode } from '../../../shared/failures.ts';
 import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
@@ -7,7 +8,6 @@ import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { renderValue } from '../../output/value-output.ts';

@@ -1,7 +1,7 @@
 import type { CallOptions, RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { orFailure } from '../../errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { commonPrefixLength } from './diff-lines.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';

@@ -1,4 +1,5 @@
 import type { ImportedItem, ImportResult } from '../../../client/kv-api.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
@@ -7,7 +8,6 @@ import { readJsonRecords } from '../../arguments/json-records.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode, wrapError } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';

@@ -2,11 +2,11 @@ import { isUtf8 } from 'node:buffer';
 import * as z from 'zod';
 import type { ImportedItem } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { malformedInputError } from '../../../shared/failures.ts';
 import { parseJsonRecord } from '../../../shared/formats/json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { JsonRecord } from '../../arguments/json-records.ts';
 import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
-import { malformedInputError } from '../../errors.ts';
 import { KeyTally } from '../key-selection.ts';
 import type { ExportFormat } from './file-format.ts';
 

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
+import { malformedInputError } from '../../../shared/failures.ts';
 import {
   describeUnpairedSurrogate,
   detectEncoding,
@@ -7,7 +8,6 @@ import {
 } from '../../../shared/formats/text.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
-import { malformedInputError } from '../../errors.ts';
 import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 

@@ -1,7 +1,7 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
+import { malformedInputError } from '../../../shared/failures.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
-import { malformedInputError } from '../../errors.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 

@@ -1,9 +1,9 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, orFailure } from '../../../shared/failures.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
-import { hasCode, orFailure } from '../../errors.ts';
 import { formatKeySamples } from '../key-selection.ts';
 import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
 import { isFolderKey } from './empty-keys.ts';

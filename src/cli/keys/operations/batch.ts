@@ -1,6 +1,7 @@
 import type { CallOptions, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { malformedInputError } from '../../../shared/failures.ts';
 import { parseJsonRecord } from '../../../shared/formats/json.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../../terminal/shell-words.ts';
@@ -10,7 +11,6 @@ import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
 import { noteFlag, parseIncrement } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { malformedInputError } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
 import {
   BufferedOutput,

@@ -9,9 +9,9 @@ import type {
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { singleKeyRange } from '../../arguments/key-argument.ts';
-import { orFailure } from '../../errors.ts';
 
 // A "marker" is a `set` operation without a value. It writes an empty value, and uses the `ifEmpty` condition to fail
 // instead of erasing an existing value.

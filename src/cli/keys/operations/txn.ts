@@ -1,5 +1,6 @@
 import type { AnyTransaction, TxnResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { malformedInputError } from '../../../shared/failures.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
@@ -7,7 +8,6 @@ import { describeKeyRange } from '../../arguments/key-argument.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { malformedInputError } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
 import { txnWithMarkers } from './marker-keys.ts';
 import { formatResultLine, missingKeyNote, toResultRecord } from './operation-output.ts';

@@ -1,7 +1,7 @@
 import type { Item, KeyRange, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { orFailure } from '../../errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { peek } from '../read-keys.ts';
 import type { Cluster } from './revision-log.ts';
 

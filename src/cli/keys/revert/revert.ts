@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
@@ -7,7 +8,6 @@ import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkKey, singleKeyRange } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { hasCode, wrapError } from '../../errors.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-trees.ts';
 import { folderHint } from '../folder-hint.ts';

@@ -1,11 +1,11 @@
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
-import { hasCode, wrapError } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
 import { isInHistory, readRangeItems } from './past-items.ts';
 import {

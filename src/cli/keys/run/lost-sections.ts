@@ -1,8 +1,8 @@
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { orFailure } from '../../errors.ts';
 import type { Keys, Section } from './watched-keys.ts';
 
 const hint = 'if this is intended, restart mokv run or pass --allow-empty';

@@ -4,9 +4,9 @@ import { lock } from '../../../client/keys/lock.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { hasCode, orFailure, unreachableCodes, wrapError } from '../../../shared/failures.ts';
 import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
 import type { Run } from '../../command-context.ts';
-import { hasCode, orFailure, unreachableCodes, wrapError } from '../../errors.ts';
 import {
   type Attempt,
   compareWithAttempt,

@@ -1,6 +1,6 @@
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { unreachableCodes } from '../../../shared/failures.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { unreachableCodes } from '../../errors.ts';
 import { formatStderrMessage } from '../../output/output.ts';
 
 /** Prints status messages to stderr, suppressing consecutive repeats of the same state. */

@@ -1,6 +1,6 @@
 import { within } from '../../../shared/async/within.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import type { Delivery, DeliveryChanges } from './delivery.ts';
 import { type RunOptions, rolloutTimes } from './run-options.ts';
 import type { Service } from './service.ts';

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 import { compilePattern } from '../../../shared/keys/key-pattern.ts';
-import { wrapError } from '../../errors.ts';
 import {
   byVariableName,
   describeRenamed,

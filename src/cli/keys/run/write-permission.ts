@@ -1,6 +1,6 @@
 import type { KvClient } from '../../../client/kv-client.ts';
+import { orFailure, unreachableCodes } from '../../../shared/failures.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure, unreachableCodes } from '../../errors.ts';
 
 /**
  * Throws if the user can't write the keys, but not if the cluster is unreachable. Nothing is written: the writes are in

@@ -1,13 +1,13 @@
 import type { MatchOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
-import { wrapError } from '../../errors.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
 import { describeSelection, formatKeySamples, type Selection } from '../key-selection.ts';

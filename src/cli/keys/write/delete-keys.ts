@@ -1,6 +1,7 @@
 import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -13,7 +14,6 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
 import { folderCandidates, folderHint, showsHints } from '../folder-hint.ts';

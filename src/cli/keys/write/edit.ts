@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { isatty } from 'node:tty';
 import type { Condition } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -13,7 +14,6 @@ import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { formatWriteResult, noteFlag } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
-import { wrapError } from '../../errors.ts';
 import {
   formatStderrMessage,
   printNote,

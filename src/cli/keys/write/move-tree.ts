@@ -1,6 +1,7 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
@@ -9,7 +10,6 @@ import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { formatStderrMessage, write } from '../../output/output.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import {

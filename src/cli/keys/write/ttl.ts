@@ -1,6 +1,7 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, orFailure } from '../../../shared/failures.ts';
 import { count, formatTtl } from '../../../shared/text/quantity.ts';
 import { plain } from '../../../terminal/styled-text.ts';
 import { confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
@@ -14,7 +15,6 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { hasCode, orFailure } from '../../errors.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
 import { folderHint } from '../folder-hint.ts';
 import {

@@ -14,9 +14,9 @@ import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type LocalRun } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import {
   daysFlag,

@@ -5,12 +5,12 @@ import { type Access, parseAccess } from '../../../client/contexts/access-file.t
 import { readChain } from '../../../pki/inspect-certificate.ts';
 import { listNodeDirectories } from '../../../pki/node-directories.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { parseCertificates } from '../../../shared/formats/pem.ts';
 import { accessPrefix } from '../../../shared/text/secret-text.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 
 export interface CredentialFile {
   /** In file order. Empty for an access file with a token. */

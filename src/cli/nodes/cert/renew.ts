@@ -1,10 +1,10 @@
 import { dirname, resolve } from 'node:path';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { daysFlag, dirFlag, resolveCertDir, validityMsOf } from './directory.ts';
 import { readCredential } from './read-credential.ts';

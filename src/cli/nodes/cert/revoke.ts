@@ -1,11 +1,11 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { anyServerName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure, unreachableCodes, wrapError } from '../../../shared/failures.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, repeatable } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { orFailure, unreachableCodes, wrapError } from '../../errors.ts';
 import { printNote, printResult, printWarning } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { dirFlag, parseDays, resolveCertDir } from './directory.ts';

@@ -8,10 +8,10 @@ import {
   rotationSteps,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure, wrapError } from '../../../shared/failures.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand } from '../../command-context.ts';
-import { orFailure, wrapError } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
 import { resolveCertDir } from './directory.ts';
 import { rotateCluster, showClusterProgress } from './rotate-cluster.ts';

@@ -11,11 +11,11 @@ import {
   type RotationCommand,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirmOrWarn } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { callEach, throwFailure } from '../../cluster/call-nodes.ts';
-import { wrapError } from '../../errors.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { type Member, progressOf, requireReachable, type Survey } from './rotation-members.ts';
 import type { RotateRun } from './rotation-options.ts';

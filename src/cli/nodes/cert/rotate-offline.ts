@@ -20,10 +20,10 @@ import {
   type RotationStep,
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { confirmOrWarn } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { hasCode, orFailure, wrapError } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
 import { type RotateRun, withDefaultIdentity } from './rotation-options.ts';
 import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';

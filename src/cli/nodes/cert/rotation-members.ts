@@ -5,6 +5,7 @@ import { authorityPaths } from '../../../pki/ca-directory.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import { nextRotationStep } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import {
   callEach,
@@ -13,7 +14,6 @@ import {
   successesOf,
   throwFailure,
 } from '../../cluster/call-nodes.ts';
-import { wrapError } from '../../errors.ts';
 import type { NodeProgress } from './rotation-progress.ts';
 
 export interface Member extends NodeTarget {

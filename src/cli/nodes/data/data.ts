@@ -1,7 +1,7 @@
 import type { Item } from '../../../client/kv-api.ts';
 import type { Item as StoredItem } from '../../../node/kv/tree/items.ts';
-import type { OfflineData } from '../../../node/offline/offline-data.ts';
 import { snapshotParts } from '../../../node/server/administration/save-snapshot.ts';
+import type { OfflineData } from '../../../node/start/offline/offline-data.ts';
 import {
   type ByteString,
   byteStringOfText,

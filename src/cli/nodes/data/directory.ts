@@ -4,12 +4,12 @@ import {
   readManagedFile,
 } from '../../../node/config/managed-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
-import { limitHeapGrowth } from '../../../node/memory/heap-growth.ts';
+import { limitHeapGrowth } from '../../../node/runtime/memory/heap-growth.ts';
 import {
   type DataLocation,
   type OfflineData,
   readOfflineData,
-} from '../../../node/offline/offline-data.ts';
+} from '../../../node/start/offline/offline-data.ts';
 import type { ClusterIdentity } from '../../../shared/cluster/cluster-identity.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { flagChange } from '../../bundle/flag-change.ts';

@@ -1,10 +1,10 @@
-import type { OfflineData } from '../../../node/offline/offline-data.ts';
+import type { OfflineData } from '../../../node/start/offline/offline-data.ts';
 import {
   planRecovery,
   type Recoverable,
   recover,
   toRecoverable,
-} from '../../../node/offline/recover-data.ts';
+} from '../../../node/start/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';

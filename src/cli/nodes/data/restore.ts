@@ -4,7 +4,7 @@ import {
   planRestore,
   rejectUsedDirectory,
   restoreData,
-} from '../../../node/offline/restore-data.ts';
+} from '../../../node/start/offline/restore-data.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import {
   describeSnapshot,

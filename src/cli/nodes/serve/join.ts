@@ -4,8 +4,15 @@ import { readContexts } from '../../../client/contexts/context-file.ts';
 import type { SavedContexts } from '../../../client/contexts/parse-contexts.ts';
 import type { ConfigInput } from '../../../node/config/config-source.ts';
 import { readManagedFile } from '../../../node/config/managed-file.ts';
-import { checkJoin, type JoinInput, joinCluster } from '../../../node/joining/join-cluster.ts';
-import { type ConfigLoader, loadExplicitConfig } from '../../../node/joining/joiner-config.ts';
+import {
+  checkJoin,
+  type JoinInput,
+  joinCluster,
+} from '../../../node/start/joining/join-cluster.ts';
+import {
+  type ConfigLoader,
+  loadExplicitConfig,
+} from '../../../node/start/joining/joiner-config.ts';
 import { parseEnvelope } from '../../../shared/text/envelope.ts';
 import { invitationPrefix } from '../../../shared/text/secret-text.ts';
 import { readDocument, readLineBatches } from '../../arguments/read-input.ts';

@@ -6,8 +6,8 @@ import { resolveConnection } from '../../../client/contexts/resolve-connection.t
 import { suggestBindAddress } from '../../../node/config/advertised-addresses.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { readManagedFile } from '../../../node/config/managed-file.ts';
-import { localEndpoint } from '../../../node/managed/managed-directory.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
+import { localEndpoint } from '../../../node/security/managed/managed-directory.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { formatHostPort, isLoopback } from '../../../shared/net/host-port.ts';

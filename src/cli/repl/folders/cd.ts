@@ -1,11 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { asFolder } from '../../../terminal/key-path.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { orFailure } from '../../errors.ts';
 import { printNote, writeLines } from '../../output/output.ts';
 import { checkFolderIsKnown } from './check-path.ts';
 import {

@@ -5,7 +5,7 @@ import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { type HostPort, isWildcardAddress } from '../../../shared/net/host-port.ts';
 import { listenError, listenOn } from '../../../shared/net/listen.ts';
-import { EventLimiter } from '../../transport/transport-event.ts';
+import { EventLimiter } from '../../replica/transport/transport-event.ts';
 import type { Endpoint } from '../core/messages.ts';
 import type { Exchange, ExchangeResponse, GossipPacket } from '../core/output.ts';
 import { formatEndpoint, formatIp, parseIp } from './ip-address.ts';

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { decodePrefix, struct, uint } from '../../../shared/msgpack/codec.ts';
 import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
-import { ByteQueue } from '../../transport/byte-queue.ts';
+import { ByteQueue } from '../../replica/transport/byte-queue.ts';
 import { malformed } from '../core/codec/fields.ts';
 import { decodePushPullHeader, pushPullType } from '../core/codec/push-pull-codec.ts';
 import { compressType } from './compression.ts';

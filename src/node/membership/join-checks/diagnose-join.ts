@@ -6,7 +6,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { isLocalAddress, type SeedReport, type SeenMember } from '../../gossip/probe-seed.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import { formatEndpoint } from '../../gossip/transport/ip-address.ts';
-import type { Peer } from '../../transport/dial-peer.ts';
+import type { Peer } from '../../replica/transport/dial-peer.ts';
 import { hasClusterData } from '../reconcile-steps.ts';
 import { findSeedProblem, type JoinProblem } from './seed-problems.ts';
 

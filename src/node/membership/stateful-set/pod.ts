@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { messageOf } from '../../../shared/errors.ts';
-import type { AuditLog } from '../../audit/audit-log.ts';
 import type { GossipEvent } from '../../gossip/core/output.ts';
 import type { GossipNode } from '../../gossip/gossip-node.ts';
 import { isVoter, serverOf, votersOf } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { poll } from '../../runtime/poll.ts';
+import type { AuditLog } from '../../security/audit/audit-log.ts';
 import type { MemberChanges } from '../member-changes.ts';
 import { missingFounders, type ScalingStep, scalingSteps } from './scaling-steps.ts';
 import { isSurplus, ordinalOf, type ReadScale, type Scale } from './stateful-set.ts';

@@ -27,7 +27,7 @@ import { KeyRecord } from '../../kv/tree/key-record.ts';
 import type { ItemShape } from '../../kv/tree/packed-item.ts';
 import { add, emptySummary, type Summary, summaryOfShape } from '../../kv/tree/tree-node.ts';
 import { inheritTrust, readTrust, type Trust, withoutMembership } from '../../kv/trust.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 
 const limits = {

@@ -11,9 +11,9 @@ import {
 import type { mokv } from '../../../api/gen/messages.js';
 import { accessService, kvService } from '../../../api/services.ts';
 import { policyText } from '../../../pki/default-acl.ts';
-import { decodeCall, encodeCall } from '../../forwarding/call-messages.ts';
 import { authMethods } from '../etcd/auth-service.ts';
 import { watchMethod } from '../etcd/watch-service.ts';
+import { decodeCall, encodeCall } from '../forwarding/call-messages.ts';
 import { ForwardedCalls } from '../grpc/forwarded-calls.ts';
 
 let server: TestServer;

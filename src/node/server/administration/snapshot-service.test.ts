@@ -8,7 +8,7 @@ import { clusterService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import { fixedBudget } from '../../memory/member-budget.ts';
+import { fixedBudget } from '../../runtime/memory/member-budget.ts';
 
 type Part = mokv.v1.ISnapshotPart;
 

@@ -13,9 +13,9 @@ import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { RestoredAccess } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
-import type { StoreSize } from '../../memory/store-quota.ts';
 import type { Journal } from '../../observability/journal.ts';
-import type { Slices } from '../../pacer/pacer.ts';
+import type { StoreSize } from '../../runtime/memory/store-quota.ts';
+import type { Slices } from '../../runtime/pacer/pacer.ts';
 import { clientStream, type Rpc, type ServedCall, serverStream } from '../grpc/rpc.ts';
 import { type LocalNode, usableClusterVersion } from '../local-node.ts';
 import {

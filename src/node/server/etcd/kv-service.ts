@@ -7,7 +7,7 @@ import type {
   TransactionOperation,
 } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';

@@ -5,7 +5,7 @@ import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { ItemEntry } from '../../kv/tree/item-range.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
-import { Pacer } from '../../pacer/pacer.ts';
+import { Pacer } from '../../runtime/pacer/pacer.ts';
 import { select } from './range.ts';
 
 it('matches a naive filter, sort and limit', async () => {

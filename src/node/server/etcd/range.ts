@@ -1,7 +1,7 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { compareStored, type StoredBytes } from '../../../shared/keys/stored-bytes.ts';
 import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
-import type { Slices } from '../../pacer/pacer.ts';
+import type { Slices } from '../../runtime/pacer/pacer.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 

@@ -4,7 +4,7 @@ import type { TransactionOutcome, TransactionResult } from '../../kv/commands/co
 import { FieldWriter, lengthDelimitedBytes } from '../../kv/protobuf-fields.ts';
 import type { ItemRange } from '../../kv/tree/item-range.ts';
 import type { Item } from '../../kv/tree/items.ts';
-import type { Pacer, Slices } from '../../pacer/pacer.ts';
+import type { Pacer, Slices } from '../../runtime/pacer/pacer.ts';
 import { type MessageParts, sizeOfParts } from '../grpc/message-frames.ts';
 import { encodeKeyValues, toKeyValue } from './key-values.ts';
 import { select } from './range.ts';

@@ -4,7 +4,7 @@ import { race } from '../../../shared/async/abort.ts';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
-import { PacedTicker } from '../../pacer/paced-ticker.ts';
+import { PacedTicker } from '../../runtime/pacer/paced-ticker.ts';
 import { checkNotDiverged, invalid } from '../errors.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';

@@ -1,7 +1,7 @@
 import type { CallStatus } from '../../../api/error-status.ts';
 import { encodeMessageFrame, MessageSplitter } from '../../../api/message-frame.ts';
 import { statusCodes } from '../../../api/status.ts';
-import type { Pacer } from '../../pacer/pacer.ts';
+import type { Pacer } from '../../runtime/pacer/pacer.ts';
 import type { CallStream } from '../grpc/call-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
 import { type RequestReader, toRequestError } from '../grpc/request-reader.ts';

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
+import type { StreamReader } from '../http2/server-stream.ts';
 import { type ConnectionMemory, sizes, stalledRequestError } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';

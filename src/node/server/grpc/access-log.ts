@@ -1,9 +1,9 @@
 import { statusCodeName } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { RateLimit } from '../../http2/abuse-limits.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { RateLimit } from '../http2/abuse-limits.ts';
 import type { CallRecord } from './call-context.ts';
 
 const limits = {

@@ -1,6 +1,6 @@
 import type { CallStatus } from '../../../api/error-status.ts';
-import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
-import type { ServerStream } from '../../http2/server-stream.ts';
+import { encodeHeaderBlock } from '../http2/hpack-encoder.ts';
+import type { ServerStream } from '../http2/server-stream.ts';
 import { acceptedEncodings } from './message-frames.ts';
 import type { RequestReader } from './request-reader.ts';
 

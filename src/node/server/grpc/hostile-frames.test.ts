@@ -12,8 +12,8 @@ import {
   setting,
 } from '../../../../test/support/transport/http2-frames.ts';
 import { keysService, kvService } from '../../../api/services.ts';
-import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
-import { flag, frameType, setting as settingId } from '../../http2/protocol.ts';
+import { encodeHeaderBlock } from '../http2/hpack-encoder.ts';
+import { flag, frameType, setting as settingId } from '../http2/protocol.ts';
 import { frameResponse } from './message-frames.ts';
 
 const cancel = number(8);

@@ -1,7 +1,7 @@
-import type { PlainHeaders } from '../../http2/header-field.ts';
-import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
-import type { RequestFields } from '../../http2/request-fields.ts';
-import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
+import type { PlainHeaders } from '../http2/header-field.ts';
+import { encodeHeaderBlock } from '../http2/hpack-encoder.ts';
+import type { RequestFields } from '../http2/request-fields.ts';
+import type { ServerStream, StreamReader } from '../http2/server-stream.ts';
 
 export type RequestHead = Readonly<
   Pick<

@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { silentMs } from '../../http2/http2-socket.ts';
-import { listBytesMax } from '../../http2/request-fields.ts';
-import type { StreamReader } from '../../http2/server-stream.ts';
+import { silentMs } from '../http2/http2-socket.ts';
+import { listBytesMax } from '../http2/request-fields.ts';
+import type { StreamReader } from '../http2/server-stream.ts';
 import type { HttpExchange, RequestHead } from './http-exchange.ts';
 import type { Connection } from './transport-call.ts';
 

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import type { Http2Socket } from '../../http2/http2-socket.ts';
-import { initialStreamsMax } from '../../http2/stream-limit.ts';
+import type { Http2Socket } from '../http2/http2-socket.ts';
+import { initialStreamsMax } from '../http2/stream-limit.ts';
 import type { ClientMemory, LongLivedKind } from '../memory/client-memory.ts';
 
 const limits = {

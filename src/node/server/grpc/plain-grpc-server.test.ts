@@ -9,7 +9,7 @@ import { HttpClient } from '../../../../test/support/server/http-client.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
-import { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
+import { ConnectionScheduler } from '../../runtime/pacer/connection-scheduler.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import { type PlainGrpcServer, startPlainGrpcServer } from './grpc-server.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';

@@ -2,7 +2,7 @@ import { prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { unshared } from '../../../shared/keys/byte-string.ts';
-import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
+import type { ServerStream, StreamReader } from '../http2/server-stream.ts';
 import { type ConnectionMemory, sizes, stalledRequestError } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';

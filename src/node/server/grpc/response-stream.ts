@@ -1,8 +1,8 @@
 import { toCallStatus } from '../../../api/error-status.ts';
 import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Reader } from '../../memory/pinned-views.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import type { Reader } from '../../runtime/memory/pinned-views.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { sizes } from '../memory/call-memory.ts';
 import type { Reservation, Share } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';

@@ -6,7 +6,7 @@ import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { kvService } from '../../../api/services.ts';
-import { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
+import { ConnectionScheduler } from '../../runtime/pacer/connection-scheduler.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
 
 const limits = { connectionsMax: 40, connectionsPerAddressMax: 32 };

@@ -1,8 +1,8 @@
 import { createServer, type Socket } from 'node:net';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { listenOn } from '../../../shared/net/listen.ts';
-import type { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
+import type { ConnectionScheduler } from '../../runtime/pacer/connection-scheduler.ts';
 import {
   type ConnectionLimits,
   ConnectionSlots,

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { MessageSplitter } from '../../../api/message-frame.ts';
-import { Pacer } from '../../pacer/pacer.ts';
+import { Pacer } from '../../runtime/pacer/pacer.ts';
 import { frameResponse } from './message-frames.ts';
 import { StreamingCall } from './streaming-call.ts';
 import type { TransportCall } from './transport-call.ts';

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { toCallStatus } from '../../../api/error-status.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Pacer } from '../../pacer/pacer.ts';
+import type { Pacer } from '../../runtime/pacer/pacer.ts';
 import { frameResponse } from './message-frames.ts';
 import { toRequestError } from './request-reader.ts';
 import type { Dialect, TransportCall } from './transport-call.ts';

@@ -18,9 +18,9 @@ import {
 import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { accessService, keysService, kvService } from '../../../api/services.ts';
 import { policyText } from '../../../pki/default-acl.ts';
-import { flag, frameType } from '../../http2/protocol.ts';
-import { clientCosts } from '../../memory/budget.ts';
+import { clientCosts } from '../../runtime/memory/budget.ts';
 import { authMethods } from '../etcd/auth-service.ts';
+import { flag, frameType } from '../http2/protocol.ts';
 import { unauthenticatedLimits as limits } from './unauthenticated-connection.ts';
 import { busyBytesMax } from './unauthenticated-connections.ts';
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { ConnectionScheduler } from '../../pacer/connection-scheduler.ts';
+import type { ConnectionScheduler } from '../../runtime/pacer/connection-scheduler.ts';
 import type { Evictable } from '../memory/client-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 

@@ -1,7 +1,7 @@
 import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { MemoryPool } from '../../memory/pool.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import type { MemoryPool } from '../../runtime/memory/pool.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { ClientMemory, type WatchLimits } from './client-memory.ts';
 import { MemoryQueue, type Probe, type Reservation, type Share } from './memory-queue.ts';
 

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { clientCosts } from '../../memory/budget.ts';
-import { clientOvershoot, type MemoryPool } from '../../memory/pool.ts';
+import { clientCosts } from '../../runtime/memory/budget.ts';
+import { clientOvershoot, type MemoryPool } from '../../runtime/memory/pool.ts';
 import { UserSemaphore } from './user-semaphore.ts';
 
 /**

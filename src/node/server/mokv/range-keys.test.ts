@@ -10,7 +10,7 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { Store } from '../../kv/store.ts';
 import { readsOf, type StoreView } from '../../kv/store-state.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
-import { Pacer, pacing } from '../../pacer/pacer.ts';
+import { Pacer, pacing } from '../../runtime/pacer/pacer.ts';
 import { namedRange } from '../store/key-access.ts';
 import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
-import { fixedBudget } from '../../memory/member-budget.ts';
-import { StoreQuota } from '../../memory/store-quota.ts';
+import { fixedBudget } from '../../runtime/memory/member-budget.ts';
+import { StoreQuota } from '../../runtime/memory/store-quota.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 const policy = `p, root, *, produce

@@ -7,7 +7,7 @@ import { covers, rangeOfKey } from '../../kv/key-range.ts';
 import { toSpansMessage } from '../../kv/retention/leased-spans.ts';
 import { isGap, type RetainedVersion } from '../../kv/retention/retained-record.ts';
 import type { Item } from '../../kv/tree/items.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
 import { namedRange } from '../store/key-access.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
-import { type Pacer, pacing } from '../../pacer/pacer.ts';
+import { type Pacer, pacing } from '../../runtime/pacer/pacer.ts';
 import { invalid } from '../errors.ts';
 import type { NamedRange } from './key-access.ts';
 import type { ReadPermission } from './key-permissions.ts';

@@ -10,7 +10,7 @@ import type { StoreView } from '../../kv/store-state.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { usedRanges } from '../../kv/used-ranges.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import { checkNotDiverged, compactedError, notRetainedError, removedNodeError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Caller } from './key-access.ts';

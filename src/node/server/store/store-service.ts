@@ -9,7 +9,7 @@ import type {
   Write,
 } from '../../kv/commands/command.ts';
 import { treesOf } from '../../kv/store-state.ts';
-import type { Reader } from '../../memory/pinned-views.ts';
+import type { Reader } from '../../runtime/memory/pinned-views.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import { checkNotDiverged } from '../errors.ts';

@@ -8,7 +8,7 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
-import { pacing } from '../../pacer/pacer.ts';
+import { pacing } from '../../runtime/pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { validateRequestKey } from './sessions.ts';

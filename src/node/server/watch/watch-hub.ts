@@ -3,7 +3,7 @@ import { divergedNodeError } from '../../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
-import type { Pacer, Priority } from '../../pacer/pacer.ts';
+import type { Pacer, Priority } from '../../runtime/pacer/pacer.ts';
 import { removedNodeError, staleNodeError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';

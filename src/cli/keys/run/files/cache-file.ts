@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resolveConnection } from '../../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../../shared/errors.ts';
+import { wrapError } from '../../../../shared/failures.ts';
 import { privateMode } from '../../../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../../../shared/files/small-file.ts';
 import type { Run } from '../../../command-context.ts';
-import { wrapError } from '../../../errors.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Keys } from '../watched-keys.ts';
 import { readOutput, replaceFiles } from './output-files.ts';

@@ -1,7 +1,7 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { wrapError } from '../../../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../../../shared/files/file-error.ts';
-import { wrapError } from '../../../errors.ts';
 import { type OutputFile, toWriteError } from './staged-file.ts';
 
 /**

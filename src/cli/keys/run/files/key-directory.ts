@@ -11,10 +11,10 @@ import {
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
+import { wrapError } from '../../../../shared/failures.ts';
 import { toFileError } from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
-import { wrapError } from '../../../errors.ts';
 import { type Entry, invalidKeyError } from '../watched-keys.ts';
 
 const limits = {

@@ -13,10 +13,10 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
+import { wrapError } from '../../../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../../../shared/files/file-error.ts';
 import { privateMode } from '../../../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../../../shared/files/small-file.ts';
-import { wrapError } from '../../../errors.ts';
 import { draftName, removeAbandonedCopies, workspacePrefix } from './abandoned-copies.ts';
 import { copyAttributes } from './file-attributes.ts';
 

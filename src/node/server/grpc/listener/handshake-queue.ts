@@ -1,4 +1,4 @@
-import type { ConnectionScheduler } from '../../../pacer/connection-scheduler.ts';
+import type { ConnectionScheduler } from '../../../runtime/pacer/connection-scheduler.ts';
 
 const limits = {
   /** Maximum concurrent handshakes. Finishing one takes 0.5 ms, and all may finish in the same event loop tick. */

@@ -1,6 +1,6 @@
 import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
-import type { Pacer } from '../../../pacer/pacer.ts';
+import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import { invalid } from '../../errors.ts';
 import { throwResponseLost } from '../../memory/call-memory.ts';
 import type { Caller } from '../../store/key-access.ts';

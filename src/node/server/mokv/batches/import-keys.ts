@@ -6,7 +6,7 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
-import { pacing } from '../../../pacer/pacer.ts';
+import { pacing } from '../../../runtime/pacer/pacer.ts';
 import { leaderWait } from '../../grpc/leader-calls.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { race } from '../../../../shared/async/abort.ts';
-import type { Pacer } from '../../../pacer/pacer.ts';
+import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';

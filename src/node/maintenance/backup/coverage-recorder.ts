@@ -1,0 +1,110 @@
+import { isDeepStrictEqual } from 'node:util';
+import { clusterService } from '../../../api/services.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import type { Member } from '../../gossip/core/output.ts';
+import { gossipTags } from '../../gossip/tags.ts';
+import type { BackupCoverage } from '../../kv/trust.ts';
+import { isInOtherCluster } from '../../membership/reconcile-steps.ts';
+import type { AccessWriter } from '../../server/administration/access-writer.ts';
+import { isLeader } from '../../server/grpc/leader-calls.ts';
+import { type Rpc, unary } from '../../server/grpc/rpc.ts';
+import type { LocalNode } from '../../server/local-node.ts';
+import {
+  dismissCoverage,
+  nextCoverage,
+  type ObservedMember,
+  parseSettingsTag,
+} from './coverage.ts';
+
+interface Pool {
+  readonly knownMembers: readonly Pick<Member, 'name' | 'status' | 'tags'>[];
+}
+
+/** Keeps the replicated record of which members save backups, so that the cluster notices when none is left. */
+export class CoverageRecorder {
+  readonly #node: LocalNode;
+  readonly #pool: Pool;
+  readonly #writer: AccessWriter | undefined;
+
+  /** `writer` is undefined without TLS. */
+  constructor(node: LocalNode, pool: Pool, writer: AccessWriter | undefined) {
+    this.#node = node;
+    this.#pool = pool;
+    this.#writer = writer;
+  }
+
+  /** The record, updated with what this node knows from gossip. */
+  get current(): BackupCoverage | undefined {
+    return nextCoverage(this.#node.subjects.trust.backups, this.#observe());
+  }
+
+  /**
+   * How many running members have backup-dir. Undefined if the cluster expects no backups, or if this node has no
+   * leader and so may be cut off from those members.
+   */
+  get runningMembers(): number | undefined {
+    if (this.current?.dismissed !== false || this.#node.leader === undefined) return undefined;
+    return this.#observe().filter(({ settings }) => settings?.length).length;
+  }
+
+  /** On the leader, commits the record if it is outdated. */
+  async update(): Promise<void> {
+    if (isLeader(this.#node) && this.#changeTo(this.current))
+      await this.#commit(() => this.current);
+  }
+
+  dismiss(): Promise<void> {
+    return this.#commit(() => dismissCoverage(this.current));
+  }
+
+  #observe(): ObservedMember[] {
+    const running = this.#pool.knownMembers.filter(
+      (member) => member.status === 'alive' && !isInOtherCluster(member, this.#node.clusterId),
+    );
+    return this.#node.status().raft.configuration.servers.map(({ id }) => {
+      const tags = running.find(({ name }) => name === id)?.tags;
+      // Older releases advertise only that they have backup-dir.
+      if (tags?.has(gossipTags.backup) && !tags.has(gossipTags.backupSettings))
+        return { id, settings: ['backup-dir'] };
+      return { id, settings: tags && parseSettingsTag(tags.get(gossipTags.backupSettings) ?? '') };
+    });
+  }
+
+  /** Never raises a single node's cluster version, which would prevent a rollback before its first write. */
+  #changeTo(backups: BackupCoverage | undefined): { backups: BackupCoverage } | undefined {
+    const { clusterVersion, subjects } = this.#node;
+    if (backups === undefined || clusterVersion < clusterVersions.sharedState) return undefined;
+    return isDeepStrictEqual(backups, subjects.trust.backups) ? undefined : { backups };
+  }
+
+  async #commit(decide: () => BackupCoverage | undefined): Promise<void> {
+    if (this.#writer !== undefined) {
+      await this.#writer.commit(() => ({ trust: this.#changeTo(decide()) }));
+      return;
+    }
+    const node = this.#node;
+    await node.readBarrier();
+    const trust = this.#changeTo(decide());
+    if (trust === undefined) return;
+    const change = { version: node.subjects.version, name: '', subject: undefined, loginKey: '' };
+    const { type } = await node.propose({ type: 'setSubject', ...change, trust });
+    if (type === 'done') return;
+    throw new MokvError('UNAVAILABLE', 'the backup record was modified concurrently', {
+      hint: 'nothing was changed; try again',
+    });
+  }
+}
+
+export function dismissBackupsRpc(recorder: CoverageRecorder): Rpc {
+  return unary({
+    method: clusterService.dismissBackups,
+    onLeader: true,
+    requires: { type: 'cluster', actions: ['admin'] },
+    audit: { type: 'admin' },
+    handle: async () => {
+      await recorder.dismiss();
+      return {};
+    },
+  });
+}

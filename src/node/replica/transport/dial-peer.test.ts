@@ -1,0 +1,104 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
+import { heartbeat } from '../../../../test/support/transport/example-messages.ts';
+import {
+  peersOnly,
+  some,
+  TestPeers,
+  testPki,
+} from '../../../../test/support/transport/test-transport.ts';
+
+let peers: TestPeers;
+
+beforeAll(async () => {
+  peers = await TestPeers.create();
+});
+
+afterEach(async () => {
+  await peers.close();
+});
+
+describe('the identity of a dialed server', () => {
+  it('must match the peer', async () => {
+    const one = await peers.start('n1');
+    const two = await peers.start('n2');
+    one.transport.send(heartbeat(one, { id: 'n3', address: two.address }, 1));
+    await until('the failure', () => some(one.failed));
+    expect(one.events).toContainEqual(
+      expect.objectContaining({ type: 'peerFailed', reason: 'the server is "n2", not "n3"' }),
+    );
+    expect(two.messages).toEqual([]);
+  });
+
+  it('may be a server certificate for the host, as Go nodes use', async () => {
+    const server = await peers.pki.issue({ type: 'server', hosts: [] });
+    const go = await peers.startWith('go', peersOnly(server));
+    const one = await peers.start('n1');
+    one.transport.send(heartbeat(one, go, 1));
+    const [request] = await until('the request', () => some(go.requests));
+    expect(request?.to).toBe('go');
+  });
+
+  it('must be signed by the CA', async () => {
+    const one = await peers.start('n1');
+    const stranger = await peers.startWith('n2', peersOnly(await (await testPki()).peer('n2')));
+    one.transport.send(heartbeat(one, stranger, 1));
+    await until('the failure', () => some(one.failed));
+    expect(stranger.messages).toEqual([]);
+  });
+
+  it('must be established within the request timeout', async () => {
+    const silent = createServer(() => {});
+    silent.listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    const address = silent.address();
+    const port = address !== null && typeof address === 'object' ? address.port : 0;
+    const one = await peers.start('n1', { settings: { rpcTimeoutMs: 50 } });
+    const to = { id: 'n2', address: `127.0.0.1:${port}` };
+    one.transport.send(heartbeat(one, to, 1));
+    expect(await until('the failure', () => some(one.failed))).toEqual([1]);
+    silent.close();
+  });
+});
+
+it('uses the configured TLS settings in both directions', async () => {
+  const modern = peersOnly({ ...(await peers.pki.peer('n1')), minVersion: 'TLSv1.3' });
+  const dated = peersOnly({ ...(await peers.pki.peer('n2')), maxVersion: 'TLSv1.2' });
+  const one = await peers.startWith('n1', modern);
+  const two = await peers.startWith('n2', dated);
+  one.transport.send(heartbeat(one, two, 1));
+  two.transport.send(heartbeat(two, one, 1));
+  await until('both to fail', () => some([...one.failed, ...two.failed], 2));
+  expect([one.messages, two.messages]).toEqual([[], []]);
+});
+
+it('sends nothing to a peer whose certificate has been revoked', async () => {
+  const security = peersOnly(await peers.pki.peer('n1'));
+  const one = await peers.startWith('n1', { ...security, revocationReason: () => 'revoked' });
+  const two = await peers.start('n2');
+  one.transport.send(heartbeat(one, two, 1));
+  await until('the failure', () => some(one.failed));
+  expect(one.events).toContainEqual(
+    expect.objectContaining({ type: 'peerFailed', reason: 'revoked' }),
+  );
+  expect(two.messages).toEqual([]);
+});
+
+describe('a peer address', () => {
+  it.each(['nowhere', 'host:0', 'host:65536', '::1:8400', ''])(
+    'of %j fails the request',
+    async (address) => {
+      const one = await peers.start('n1');
+      one.transport.send(heartbeat(one, { id: 'n2', address }, 1));
+      await until('the failure', () => some(one.failed));
+      expect(one.events).toContainEqual(
+        expect.objectContaining({
+          type: 'peerFailed',
+          reason: `invalid peer address "${address}": expected host:port`,
+        }),
+      );
+    },
+  );
+});

@@ -1,0 +1,96 @@
+import type { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import { isSameAuthority, issuerChain } from '../../../pki/certificate-chain.ts';
+import { nodeIdOfCertificate } from '../../../pki/certificate-names.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { parsePem } from '../../../shared/formats/pem.ts';
+import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
+import { sentCertificates } from '../../../shared/net/peer-certificates.ts';
+import type { TlsContent } from '../../config/read-tls-files.ts';
+import { RejectedCredential } from '../../server/access/rejected-credential.ts';
+import type { TlsCredentials } from '../../server/access/tls-credentials.ts';
+import {
+  type GrpcServer,
+  type PlainGrpcServerOptions,
+  startGrpcServer,
+} from '../../server/grpc/grpc-server.ts';
+import type { ClientChain } from '../../server/grpc/listener/client-chain-cache.ts';
+import type { WatchedCertificate } from './certificates.ts';
+import type { Revocations } from './revocations.ts';
+
+/** Serves clients with the active server certificate. */
+export function startTlsGrpcServer(
+  served: PlainGrpcServerOptions,
+  certificate: WatchedCertificate,
+  revocations: Revocations | undefined,
+): GrpcServer {
+  const grpc = startGrpcServer({
+    ...served,
+    credentials: credentialsWithChain(certificate.content),
+    checkCertificate: (socket, presented) => {
+      const intermediates = intermediatesOf(socket, presented, certificate.content.authorities);
+      certificate.follow(socket, presented.certificate, intermediates);
+      return (
+        peerCertificateError(nodeIdOfCertificate(presented.certificate)) ??
+        revokedCertificateError(socket, presented, revocations)
+      );
+    },
+  });
+  certificate.onChange(() => grpc.replaceCredentials(credentialsWithChain(certificate.content)));
+  return grpc;
+}
+
+/**
+ * Returns the CAs whose expiry must close a verified connection. If those at hand don't lead to a trusted CA, some are
+ * missing, and getting them is worth a leak.
+ */
+function intermediatesOf(
+  socket: TLSSocket,
+  { certificate, intermediates, mayBePartial }: ClientChain,
+  authorities: readonly X509Certificate[],
+): readonly X509Certificate[] {
+  if (!mayBePartial) return intermediates;
+  const valid = [...authorities, ...intermediates].filter(
+    (one) => notAfterOf(one).getTime() > Date.now(),
+  );
+  const isComplete = issuerChain(certificate, valid).some((issuer) =>
+    authorities.some((one) => isSameAuthority(one, issuer)),
+  );
+  return isComplete ? intermediates : sentCertificates(socket).slice(1);
+}
+
+/**
+ * Appends the CA to a certificate that has no chain. Otherwise OpenSSL builds and verifies that same chain in every
+ * handshake. With several CAs the choice is left to OpenSSL, because it depends on which are valid at the time.
+ */
+function credentialsWithChain({
+  credentials,
+  files,
+  authorities,
+  trustedChain: [issuer],
+}: TlsContent): TlsCredentials {
+  const hasChain = parsePem({ name: files.certFile, content: credentials.cert }).length > 1;
+  if (hasChain || issuer === undefined || authorities.length > 1) return credentials;
+  return { ...credentials, cert: Buffer.from(`${credentials.cert}${issuer}`) };
+}
+
+function peerCertificateError(nodeId: string | undefined): MokvError | undefined {
+  if (nodeId === undefined) return undefined;
+  return new MokvError('UNAUTHENTICATED', `the certificate identifies node ${nodeId}, not a user`, {
+    hint: "use a client certificate; to issue one, run 'mokv cert client NAME' on the machine with the CA key",
+  });
+}
+
+function revokedCertificateError(
+  socket: TLSSocket,
+  { certificate, fields }: ClientChain,
+  revocations: Revocations | undefined,
+): MokvError | undefined {
+  const revocation = revocations?.checkConnection(socket, certificate);
+  if (revocation === undefined) return undefined;
+  const { subject, serialNumber: serial } = fields;
+  const attempt = { reason: 'revoked-certificate', user: `${subject.CN}`, serial } as const;
+  return new RejectedCredential(revocation, attempt, {
+    hint: 'ask your cluster administrator for a new certificate',
+  });
+}
