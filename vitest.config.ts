@@ -26,23 +26,23 @@ const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
 const onOldestNode = {
   ...realProcesses,
-  globalSetup: [realProcesses.globalSetup, 'test/node-20/oldest-node.ts'],
-  setupFiles: 'test/node-20/use-oldest-node.ts',
+  globalSetup: [realProcesses.globalSetup, 'test/compat/node-20/oldest-node.ts'],
+  setupFiles: 'test/compat/node-20/use-oldest-node.ts',
 };
 
 /** Single-module tests that need an external program, such as openssl or zsh. */
 const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
-const withEtcd = 'test/interop/{etcd*,first-cluster,fleet,from-etcd}.test.ts';
+const withEtcd = 'test/interop/{etcd/*,manual/first-cluster}.test.ts';
 
 /** The slowest files start first, so that all workers finish at about the same time. */
 const firstFiles = [
-  ...['debian', 'container-image', 'helm-chart', 'manual', 'prometheus'].map(
-    (name) => `/test/interop/${name}.`,
+  ...['debian', 'container-image', 'helm-chart', 'code-blocks', 'alerts'].map(
+    (name) => `/${name}.test.ts`,
   ),
-  '/test/node-20/',
+  '/test/compat/node-20/',
   '/test/e2e/',
-  '/test/interop/etcd-clientv3.',
+  '/test/interop/etcd/clientv3.',
 ];
 
 class LongFilesFirst extends BaseSequencer {
@@ -77,19 +77,19 @@ export default defineConfig({
         ['{src,scripts,test/bench,test/support}/**/*.test.ts'],
         [colocatedInteropTests],
       ),
-      project('scenarios', oneProcess, ['test/{scenarios,histories}/**/*.test.ts']),
+      project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/{system,leaks}/**/*.test.ts', colocatedInteropTests]),
+      project('system', realProcesses, ['test/{system,leaks}/**/*.test.ts', 'test/compat/*.test.ts', colocatedInteropTests]),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
-        'test/{node-20,leaks}/*.test.ts',
-        'test/system/{certificates,expiry,invitations,repl-terminal,restore,revocation,top}.test.ts',
+        'test/{compat/node-20,leaks}/*.test.ts',
+        'test/system/*/{certificate-reload,credential-expiry,invitations,restore,revocation-lists,terminal}.test.ts',
       ]),
     ],
   },

@@ -287,7 +287,7 @@ describe('arguments of the wrong type', () => {
   });
 });
 
-// Well-typed calls are covered by the programs in test/released.
+// Well-typed calls are covered by the programs in test/compat/released.
 describe('null', () => {
   it('is treated as an omitted bound or option', async () => {
     const client = context.client();

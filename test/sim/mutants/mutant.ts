@@ -11,7 +11,7 @@ export interface Mutant {
   readonly patches: readonly Patch[];
   /** For an equivalent mutant, the reason it has no observable effect. */
   readonly harmless?: string;
-  /** The file in test/scenarios/raft that must detect the bug, for bugs that random faults rarely trigger. */
+  /** The Raft transcript that must detect the bug, for bugs that random faults rarely trigger. */
   readonly scenario?: string;
 }
 

@@ -87,7 +87,7 @@ async function findByScenario(
   { patches, scenario }: Mutant,
   copy: string,
 ): Promise<string | undefined> {
-  const input = await readFile(join(copy, `test/scenarios/raft/${scenario}`), 'utf8');
+  const input = await readFile(join(copy, `test/scenarios/raft/transcripts/${scenario}`), 'utf8');
   const worker = join(copy, 'test/sim/mutants/scenario-worker.ts');
   const replay = (): string =>
     execFileSync(process.execPath, [worker], { input, encoding: 'utf8' });

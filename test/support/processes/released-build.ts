@@ -18,7 +18,7 @@ import { canRun } from '../prerequisites.ts';
 const execute = promisify(execFile);
 
 /** Contains one directory per released commit, with sample data written by that release. */
-export const releasedSamples = fileURLToPath(new URL('../../released', import.meta.url));
+export const releasedSamples = fileURLToPath(new URL('../../compat/released', import.meta.url));
 
 export const releasedCommits: readonly string[] = readdirSync(releasedSamples, {
   withFileTypes: true,

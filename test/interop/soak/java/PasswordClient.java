@@ -16,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** Follows the steps of ../../password-clients.test.ts with jetcd. Its arguments are the endpoints and the CA. */
+/** Follows the steps of ../password-clients.test.ts with jetcd. Its arguments are the endpoints and the CA. */
 public class PasswordClient {
   static final String PREFIX = "größe/键/";
   static final int CONCURRENT_PUTS = 300;

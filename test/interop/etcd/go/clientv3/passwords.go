@@ -14,7 +14,7 @@ const (
 	concurrentPuts = 300
 )
 
-// passwords follows the steps of test/interop/password-clients.test.ts.
+// passwords follows the steps of test/interop/soak/password-clients.test.ts.
 func passwords() {
 	client := connect(endpoints()...)
 	last := putConcurrently(client, "start")

@@ -1,0 +1,143 @@
+import { mokv } from '../../../src/api/gen/messages.js';
+import type { LoadedConfig } from '../../../src/node/config/load-config.ts';
+import { readKeyFile } from '../../../src/node/gossip/key-file.ts';
+import { type StoredKeyring, storeKeys } from '../../../src/node/gossip/key-queries.ts';
+import { Keyring } from '../../../src/node/gossip/transport/keyring.ts';
+import { noSubjects, type Subjects } from '../../../src/node/kv/subjects.ts';
+import {
+  readInstalledVersions,
+  writeInstalledVersions,
+} from '../../../src/node/security/managed/installed-versions.ts';
+import { ManagedNode } from '../../../src/node/security/managed/managed-node.ts';
+import { MemberRotation } from '../../../src/node/security/managed/member-rotation.ts';
+import { readLocalAuthorities } from '../../../src/node/security/managed/rotation-files.ts';
+import { sharedKeys } from '../../../src/node/security/managed/shared-keys.ts';
+import { sharedPolicy } from '../../../src/node/security/managed/shared-policy.ts';
+import { SharedState } from '../../../src/node/security/managed/shared-state.ts';
+import { openAuthorization } from '../../../src/node/server/access/authorization.ts';
+import type { AccessWriter } from '../../../src/node/server/administration/access-writer.ts';
+import type { LocalNode } from '../../../src/node/server/local-node.ts';
+import { prepareStart } from '../../../src/node/start/prepare-start.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
+import { fingerprintOf } from '../../../src/shared/cluster/gossip-keys.ts';
+import { notLeaderError } from '../../../src/shared/cluster/leader-errors.ts';
+import { ignoreMokvError } from '../../../src/shared/errors.ts';
+import { CapturedLog } from '../../support/captured-log.ts';
+
+/** Raft and the network, as one node sees them. */
+export interface Surroundings {
+  /** The committed states, oldest first. */
+  readonly history: readonly Subjects[];
+  readonly writer: Pick<AccessWriter, 'commit'>;
+  memberNames(): string[];
+  /** Undefined while the node has no contact with a leader. */
+  leader(): string | undefined;
+  tagOf(member: string, name: string): string | undefined;
+  /** The gossip keys of the members that the node can connect to. */
+  keysOfPeers(): Uint8Array[];
+}
+
+export type ModelNode = Awaited<ReturnType<typeof startModelNode>>;
+
+const ignore = (): undefined => undefined;
+
+/**
+ * Runs the real startup checks, and the real components that change cert-dir. `position` is how much of the history the
+ * node has replayed.
+ */
+export async function startModelNode(loaded: LoadedConfig, around: Surroundings, position: number) {
+  const { config } = loaded;
+  const { nodeName: id, security, gossipKeyFile: path = '' } = config;
+  if (security === undefined) throw new Error('a managed node uses TLS');
+  const base = { config, log: new CapturedLog(), alarms: { raise: ignore, clear: ignore } };
+  await prepareStart(loaded, base.log);
+  const managed = new ManagedNode({ ...base, certificates: undefined });
+  managed.follow(() => ({ members: ['127.0.0.1:9'], isComplete: true, hasCluster: true }));
+  await managed.check();
+  const stored: StoredKeyring = { path, keyring: await readKeyFile(path) };
+  const installed = await readInstalledVersions(managed.directory);
+  const authorization = await openAuthorization({
+    ...base,
+    files: security.acl,
+    onReloadFailed: ignore,
+    onFilesChanged: ignore,
+  });
+  const node = createNode(id, around, position);
+  const tags = new Map<string, string>();
+  const gossip = {
+    get ownKeys() {
+      return stored.keyring.keys;
+    },
+    replaceKeys: (keys: readonly [Uint8Array, ...Uint8Array[]]) =>
+      storeKeys(stored, new Keyring(keys)),
+    setTag: (name: string, value: string) => void tags.set(name, value),
+    liveTagOf: around.tagOf,
+  };
+  const audit = { recordNodeAction: ignore };
+  const shared = new SharedState({
+    ...{ ...base, node, managed, gossip, installed, writer: around.writer },
+    items: {
+      policy: sharedPolicy(authorization, audit),
+      gossipKeys: sharedKeys(gossip, async () => around.keysOfPeers(), audit),
+    },
+    saveInstalled: (versions) => writeInstalledVersions(managed.directory, versions),
+  });
+  const unwatched = { certificates: undefined, revocations: undefined };
+  const rotation = new MemberRotation({ ...base, ...unwatched, node, managed });
+  return {
+    ...{ loaded, node, managed, authorization, stored, gossip, tags, shared, rotation },
+
+    /** Does what the node's timers would. */
+    async tick(): Promise<void> {
+      await managed.check();
+      shared.poll();
+      await shared.catchUp('policy').catch(ignoreMokvError);
+      await shared.catchUp('gossipKeys').catch(ignoreMokvError);
+      if (around.leader()) await rotation.catchUp();
+    },
+
+    async status(): Promise<mokv.v1.StatusResponse> {
+      const { trusted } = await readLocalAuthorities(managed.directory);
+      return mokv.v1.StatusResponse.create({
+        nodeId: id,
+        role: around.leader() === id ? 'leader' : 'follower',
+        leaderId: around.leader() ?? '',
+        ready: around.leader() !== undefined,
+        managed: true,
+        servers: around.memberNames().map((name) => ({ id: name, addr: name, voter: true })),
+        accessRules: { ...authorization.activeRules, refusal: '' },
+        gossipKeys: { fingerprints: gossip.ownKeys.map(fingerprintOf) },
+        tlsFiles: [{ use: 'peer', authorities: [...trusted] }],
+        sharedState: shared.status(),
+        rotation: rotation.progress,
+        backupCoverage: node.subjects.trust.backups ?? null,
+      });
+    },
+  };
+}
+
+function createNode(id: string, around: Surroundings, start: number): LocalNode {
+  let position = start;
+  const node = {
+    id,
+    clusterVersion: clusterVersions.current,
+    // Long enough that no wait ends early on a busy machine.
+    electionTimeoutMs: 60_000,
+    isDiverged: false,
+    get leader() {
+      const leader = around.leader();
+      return leader === undefined ? undefined : { id: leader, address: leader };
+    },
+    get subjects() {
+      return around.history[position] ?? noSubjects;
+    },
+    async readBarrier() {
+      if (around.leader() === undefined) throw notLeaderError(undefined);
+      position = around.history.length - 1;
+    },
+    status: () => ({
+      raft: { configuration: { servers: around.memberNames().map((name) => ({ id: name })) } },
+    }),
+  };
+  return node as unknown as LocalNode;
+}
