@@ -3,7 +3,7 @@ import { computeBands, contentArea, isTiny, listPageSize } from '../screen/layou
 import { listPaneProps, logPaneProps } from '../screen/list-props.ts';
 import { type PlacedPane, paneAt } from '../screen/panes.ts';
 import { previewProps } from '../screen/preview.tsx';
-import type { TableProps } from '../screen/table.tsx';
+import type { TableProps } from '../screen/table-view.tsx';
 import type { UiAction } from '../state/actions.ts';
 import { selectedEntry } from '../state/lists.ts';
 import { hasConsoleFocus } from '../state/selectors.ts';

@@ -11,7 +11,6 @@ import {
 } from '../../terminal/text-search.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type PaneStatus, paneStatus } from '../header.ts';
 import type { KeyEntry } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { selectedEntry } from '../state/lists.ts';
@@ -19,6 +18,7 @@ import type { KeyVersion } from '../state/model.ts';
 import { hasViewFocus, listedVersions, shownCluster, showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
+import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
 import type { TextPaneProps } from './pane.tsx';
 import { formatKeyMetadata } from './preview.tsx';

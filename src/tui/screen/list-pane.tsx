@@ -4,7 +4,7 @@ import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { TimelineEntry } from '../lists/timeline.ts';
 import { type FrameProps, Pane } from './pane.tsx';
 import { Row, Rows } from './row.tsx';
-import { Table, type TableProps } from './table.tsx';
+import { Table, type TableProps } from './table-view.tsx';
 
 export interface ListPaneProps extends FrameProps {
   readonly table: TableProps;

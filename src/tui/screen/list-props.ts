@@ -1,12 +1,12 @@
 import { count } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
-import { paneStatus } from '../header.ts';
 import { parseSearch } from '../lists/keys.ts';
 import { buildList, type List, logList, shownPage } from '../state/lists.ts';
 import type { Part } from '../state/model.ts';
 import { hasViewFocus, keysQuery, showsValues, wheelScrollOffset } from '../state/selectors.ts';
 import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
+import { paneStatus } from '../state/status-text.ts';
 import { type Area, clampScroll, contentArea } from './layout.ts';
 import type { ListPaneProps } from './list-pane.tsx';
 import { headingWidth } from './pane.tsx';

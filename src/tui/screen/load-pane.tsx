@@ -3,7 +3,6 @@ import { type ReactNode, use } from 'react';
 import { formatAge, formatCount, formatShare } from '../../shared/text/quantity.ts';
 import { plain, type Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
-import { paneStatus } from '../header.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
 import { type List, plainList } from '../state/lists.ts';
 import {
@@ -16,11 +15,12 @@ import {
 } from '../state/load-summary.ts';
 import { hasViewFocus } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
+import { paneStatus } from '../state/status-text.ts';
 import { barChart, downsample, type Series, sparkline } from './charts.ts';
 import { type Area, contentArea } from './layout.ts';
 import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
-import { Table } from './table.tsx';
+import { Table } from './table-view.tsx';
 import { ThemeContext, useStyle } from './theme.ts';
 
 const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;

@@ -5,16 +5,16 @@ import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { findMatches, highlightMatches, searchPattern } from '../../terminal/text-search.ts';
 import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
-import { paneStatus } from '../header.ts';
 import { type KeyEntry, nameOf } from '../lists/keys.ts';
 import { entryId, folderList, selectedEntry } from '../state/lists.ts';
 import { valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
+import { paneStatus } from '../state/status-text.ts';
 import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
 import { type FrameProps, headingWidth, Pane, TextPane } from './pane.tsx';
 import { renderValueLines } from './render-value.ts';
 import { Row } from './row.tsx';
-import { Table, type TableProps } from './table.tsx';
+import { Table, type TableProps } from './table-view.tsx';
 
 interface PreviewProps extends Pick<FrameProps, 'area' | 'title' | 'staleMs'> {
   /** Identifies the previewed entry, so that the scroll position resets when it changes. */

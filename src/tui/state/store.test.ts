@@ -6,13 +6,13 @@ import {
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
-import { pageHeader } from '../header.ts';
 import type { KeysPage } from '../lists/keys.ts';
 import type { Action } from './actions.ts';
 import { buildList, entryId, selectedEntry } from './lists.ts';
 import type { ClusterState } from './model.ts';
 import { shownCluster } from './selectors.ts';
 import type { DashboardState } from './state.ts';
+import { pageHeader } from './status-text.ts';
 import { reduce } from './store.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 

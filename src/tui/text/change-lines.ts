@@ -3,10 +3,10 @@ import type { Finding } from '../../client/health/finding.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { printable } from '../../terminal/terminal-text.ts';
-import { quorumText } from '../header.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { ClusterState } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
+import { quorumText } from '../state/status-text.ts';
 
 /** Describes the changes between two states in sentences, for a screen reader. */
 export function changeLines(before: DashboardState, after: DashboardState): readonly string[] {

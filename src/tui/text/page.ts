@@ -2,7 +2,6 @@ import { findingRecord } from '../../client/health/assess.ts';
 import { formatCount, formatShare } from '../../shared/text/quantity.ts';
 import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
-import { failureText, pageHeader } from '../header.ts';
 import { eventColumns } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { nodeColumns } from '../lists/nodes.ts';
@@ -11,6 +10,7 @@ import { formatLatency, loadSummary, type Rates } from '../state/load-summary.ts
 import type { ClusterState, Resource } from '../state/model.ts';
 import { isHealthy, shownCluster, shownEvents } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
+import { failureText, pageHeader } from '../state/status-text.ts';
 
 const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 

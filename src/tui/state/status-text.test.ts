@@ -5,14 +5,14 @@ import {
   exampleCluster,
   exampleDashboard,
   exampleNowMs,
-} from '../../test/support/tui/example-dashboard.ts';
-import { MokvError } from '../shared/errors.ts';
-import { textOf } from '../terminal/styled-text.ts';
-import { widthOf } from '../terminal/terminal-text.ts';
-import { failureText, pageHeader as header, oneLine, quorumText } from './header.ts';
-import { headerProps } from './screen/header.tsx';
-import { initialState } from './state/state.ts';
-import { reduce } from './state/store.ts';
+} from '../../../test/support/tui/example-dashboard.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { textOf } from '../../terminal/styled-text.ts';
+import { widthOf } from '../../terminal/terminal-text.ts';
+import { headerProps } from '../screen/header.tsx';
+import { initialState } from './state.ts';
+import { failureText, pageHeader as header, oneLine, quorumText } from './status-text.ts';
+import { reduce } from './store.ts';
 
 const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
 const calm = arrive(state, exampleNowMs, [

@@ -1,20 +1,20 @@
-import { MokvError } from '../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import {
   formatAge,
   formatClock,
   formatCount,
   formatMicros,
   formatShortDuration,
-} from '../shared/text/quantity.ts';
-import type { Span, Tone } from '../terminal/styled-text.ts';
-import type { Charset } from '../terminal/terminal-text.ts';
-import { clip, printable, widthOf } from '../terminal/terminal-text.ts';
-import { cellGap } from './lists/table.ts';
-import { loadSummary } from './state/load-summary.ts';
-import type { ClusterState, Part, Quorum, Resource } from './state/model.ts';
-import { shownAtMs, shownCluster } from './state/selectors.ts';
-import { outageOf, staleAgeMs } from './state/staleness.ts';
-import type { DashboardState } from './state/state.ts';
+} from '../../shared/text/quantity.ts';
+import type { Span, Tone } from '../../terminal/styled-text.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
+import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
+import { cellGap } from '../lists/table.ts';
+import { loadSummary } from './load-summary.ts';
+import type { ClusterState, Part, Quorum, Resource } from './model.ts';
+import { shownAtMs, shownCluster } from './selectors.ts';
+import { outageOf, staleAgeMs } from './staleness.ts';
+import type { DashboardState } from './state.ts';
 
 const limits = { loadSeconds: 60, clusterIdDigits: 8 } as const;
 
