@@ -1,4 +1,3 @@
-import type { KeyRange } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -32,24 +31,4 @@ export function checkValueSize(key: string, sizeBytes: number): void {
   throw new MokvError('USAGE', `the value of ${quoted(key)} is too long (${sizeBytes} bytes)`, {
     hint: `values are limited to ${limits.valueBytesMax} bytes`,
   });
-}
-
-/** The range that contains only this key. */
-export function singleKeyRange(key: string): KeyRange {
-  return { start: key, end: `${key}\0` };
-}
-
-/** The range of all keys with this prefix. */
-export function underPrefix(prefix: string): KeyRange {
-  return prefix === '' ? {} : { prefix };
-}
-
-/** Describes a range, as in `under "cfg/"` or `from "a" before "b"`. */
-export function describeKeyRange({ prefix, start, end }: KeyRange): string {
-  const parts = [
-    ...(prefix === undefined ? [] : [`under ${quoted(prefix)}`]),
-    ...(start === undefined ? [] : [`from ${quoted(start)}`]),
-    ...(end === undefined ? [] : [`before ${quoted(end)}`]),
-  ];
-  return parts.length === 0 ? 'in the whole cluster' : parts.join(' ');
 }

@@ -1,3 +1,4 @@
+import { singleKeyRange, underPrefix } from '../../client/keys/key-range.ts';
 import type { RetentionRule } from '../../client/keys/retention-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
@@ -11,7 +12,7 @@ import {
 } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, numberUpTo, parseTtl } from '../arguments/flags.ts';
-import { checkKey, singleKeyRange, underPrefix } from '../arguments/key-argument.ts';
+import { checkKey } from '../arguments/key-argument.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import {
   listFormats,

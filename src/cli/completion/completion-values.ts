@@ -1,11 +1,11 @@
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { readContexts } from '../../client/contexts/context-file.ts';
+import { underPrefix } from '../../client/keys/key-range.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { isPlainWord } from '../../shared/text/shell-word.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { pathTo, splitPath } from '../../terminal/key-path.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { underPrefix } from '../arguments/key-argument.ts';
 import { type CommandContext, visibleCommands, withOptions } from '../command-context.ts';
 
 const limits = {

@@ -1,3 +1,4 @@
+import { describeKeyRange, underPrefix } from '../../client/keys/key-range.ts';
 import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -11,7 +12,7 @@ import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
-import { checkKey, describeKeyRange, underPrefix } from '../arguments/key-argument.ts';
+import { checkKey } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type FolderContext, relativeKeyPath } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';

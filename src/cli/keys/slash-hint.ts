@@ -1,10 +1,10 @@
+import { singleKeyRange } from '../../client/keys/key-range.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
-import { singleKeyRange } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { keyToPaste } from './key-to-paste.ts';
 import { hasKey } from './read-keys.ts';

@@ -6,8 +6,9 @@ import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
-import type { Bytes, CallOptions, ContactListeners, KeyRange } from '../kv-api.ts';
+import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import { singleKeyRange } from './key-range.ts';
 import { ContactNotifier } from './watch-reconnect.ts';
 
 const limits = {
@@ -223,10 +224,6 @@ export class LockKey {
       if (isDeleted) return;
     }
   }
-}
-
-function singleKeyRange(key: string): KeyRange {
-  return { start: key, end: `${key}\0` };
 }
 
 function keepLease(client: KvClient, id: number): RenewedLease {

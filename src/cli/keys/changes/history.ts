@@ -1,3 +1,4 @@
+import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { RetentionRule } from '../../../client/keys/retention-client.ts';
 import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
@@ -8,7 +9,6 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { parsePeriodStart } from '../../arguments/as-of-options.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
-import { singleKeyRange } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import { connectionListeners } from '../connection-listeners.ts';

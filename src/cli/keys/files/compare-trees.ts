@@ -1,11 +1,12 @@
+import { rejectIfRestricted, underPrefix } from '../../../client/keys/key-range.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkText, underPrefix } from '../../arguments/key-argument.ts';
+import { checkText } from '../../arguments/key-argument.ts';
 import { type Run, withOptions } from '../../command-context.ts';
-import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Plan, planChanges, planPruning } from './plan.ts';
 import { readAllItems } from './read-items.ts';
 import { treePrefix, withoutLeased } from './read-tree.ts';

@@ -1,3 +1,4 @@
+import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -5,7 +6,6 @@ import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';

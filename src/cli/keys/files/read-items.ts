@@ -1,8 +1,8 @@
+import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { CallOptions, Item, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
 import { findEach } from '../read-keys.ts';
 
 const limits = {

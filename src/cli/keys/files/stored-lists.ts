@@ -1,3 +1,4 @@
+import { rejectIfRestricted } from '../../../client/keys/key-range.ts';
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -5,7 +6,7 @@ import { hasCode, orFailure } from '../../../shared/failures.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { formatKeySamples } from '../key-selection.ts';
-import { rejectIfRestricted, warnIfRestricted } from '../restricted-reads.ts';
+import { warnIfRestricted } from '../restricted-reads.ts';
 import { isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { enclosingLists, findInheritedKeys } from './list-items.ts';

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../../shared/errors.ts';
+import { isExportedTyped, toYamlPath } from '../../../shared/keys/yaml-mapping.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { emptyKeyComments, foldersOf, isFolderKey, type Leaf } from './empty-keys.ts';
 
@@ -28,29 +29,6 @@ export function formatYaml(items: readonly Leaf[], prefix: string): string {
     .sort((a, b) => (a.key < b.key ? -1 : 1));
   for (const item of sorted) insert(root, toYamlPath(item.key.slice(prefix.length)), item);
   return emptyKeyComments(items.filter(isPlaceholder), prefix) + formatMap(root, '');
-}
-
-/** Splits a key at its slashes, except within a Kubernetes label or annotation such as `app.kubernetes.io/name`. */
-export function toYamlPath(name: string): string[] {
-  const segments = name.split('/');
-  const domain = segments.at(-2) ?? '';
-  const isLabel =
-    /(^|\.)(kubernetes|k8s)\.io$/.test(domain) ||
-    (/^[a-z\d.-]+\.[a-z]+$/.test(domain) &&
-      /(labels|annotations|selector)$/i.test(segments.at(-3) ?? ''));
-  if (!isLabel || !/^[A-Za-z]/.test(segments.at(-1) ?? '')) return segments;
-  return [...segments.slice(0, -2), segments.slice(-2).join('/')];
-}
-
-/**
- * Whether the text can be exported unquoted as a boolean or number. It must round-trip through YAML parsers unchanged,
- * which `010`, `1.10` and `no` do not.
- */
-export function isExportedTyped(text: string): boolean {
-  if (text === 'true' || text === 'false') return true;
-  // Exclude numbers as small as 0.00001, which Python and Go would print back with an exponent.
-  if (!/^-?(?!0\.0000)\d+(\.\d+)?$/.test(text)) return false;
-  return String(Number(text)) === text && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER;
 }
 
 function insert(root: Folder, segments: string[], item: Leaf): void {

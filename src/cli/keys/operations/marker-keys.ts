@@ -1,3 +1,4 @@
+import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type {
   AnyOperation,
   AnyTransaction,
@@ -11,7 +12,6 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { singleKeyRange } from '../../arguments/key-argument.ts';
 
 // A "marker" is a `set` operation without a value. It writes an empty value, and uses the `ifEmpty` condition to fail
 // instead of erasing an existing value.

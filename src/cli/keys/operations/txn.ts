@@ -1,10 +1,10 @@
+import { describeKeyRange } from '../../../client/keys/key-range.ts';
 import type { AnyTransaction, TxnResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { malformedInputError } from '../../../shared/failures.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { describeKeyRange } from '../../arguments/key-argument.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';

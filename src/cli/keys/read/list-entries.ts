@@ -1,3 +1,4 @@
+import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { KeyRange, ReadOptions, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -5,7 +6,6 @@ import { hasCode } from '../../../shared/failures.ts';
 import { mayBeInexact } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
 import type { ItemMeta } from '../../output/value-output.ts';
 import type { Selection } from '../key-selection.ts';
 

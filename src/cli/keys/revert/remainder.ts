@@ -1,8 +1,8 @@
+import { singleKeyRange, underPrefix } from '../../../client/keys/key-range.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode } from '../../../shared/failures.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { singleKeyRange, underPrefix } from '../../arguments/key-argument.ts';
 import type { KeyChange } from '../changes/change-output.ts';
 import { commonPrefixLength } from '../files/diff-lines.ts';
 import type { Plan } from '../files/plan.ts';

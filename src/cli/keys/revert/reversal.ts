@@ -1,6 +1,6 @@
+import { describeKeyRange } from '../../../client/keys/key-range.ts';
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { describeKeyRange } from '../../arguments/key-argument.ts';
 import { commandAtRoot, type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import type { RevertStep } from './revert-plan.ts';
 import type { Revision } from './revision-log.ts';

@@ -1,3 +1,4 @@
+import { rejectIfRestricted, singleKeyRange } from '../../../client/keys/key-range.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
@@ -5,7 +6,7 @@ import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkKey, singleKeyRange } from '../../arguments/key-argument.ts';
+import { checkKey } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
@@ -13,7 +14,6 @@ import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-tre
 import { folderHint } from '../folder-hint.ts';
 import { formatKeySamples, parsePrefixSelection } from '../key-selection.ts';
 import { hasKey, peek } from '../read-keys.ts';
-import { rejectIfRestricted } from '../restricted-reads.ts';
 import { checkRemainder } from './remainder.ts';
 import { describeScope, type Reversal, type Scope, suggestCommand } from './reversal.ts';
 import {

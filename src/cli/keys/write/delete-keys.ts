@@ -1,3 +1,4 @@
+import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -6,7 +7,6 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { singleKeyRange } from '../../arguments/key-argument.ts';
 import {
   formatWriteResult,
   ifRevFlag,

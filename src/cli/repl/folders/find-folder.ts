@@ -1,3 +1,4 @@
+import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -5,7 +6,7 @@ import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkText, singleKeyRange } from '../../arguments/key-argument.ts';
+import { checkText } from '../../arguments/key-argument.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { type FolderContext, keyToPaste } from '../../keys/key-to-paste.ts';
 import { hasKey } from '../../keys/read-keys.ts';

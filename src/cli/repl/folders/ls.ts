@@ -1,3 +1,4 @@
+import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { escapePattern, hasPatternCharacters } from '../../../shared/keys/key-pattern.ts';
@@ -10,7 +11,6 @@ import { widthOf } from '../../../terminal/terminal-text.ts';
 import { endOfFlags } from '../../arguments/argv.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
 import { type Declaration, defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
 import { emptySelectionError, type Selection } from '../../keys/key-selection.ts';

@@ -1,10 +1,10 @@
+import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { treePrefix } from '../../keys/files/read-tree.ts';
 import { noteIfRestricted } from '../../keys/restricted-reads.ts';

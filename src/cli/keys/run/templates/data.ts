@@ -1,5 +1,5 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
-import { isExportedTyped, toYamlPath } from '../../files/yaml-tree.ts';
+import { isExportedTyped, toYamlPath } from '../../../../shared/keys/yaml-mapping.ts';
 import { type Entry, invalidKeyError } from '../watched-keys.ts';
 import type { Budget } from './budget.ts';
 import { wrapFilters, wrapOperators } from './hooks.ts';

@@ -1,4 +1,4 @@
-import { isExportedTyped, toYamlPath } from '../../files/yaml-tree.ts';
+import { isExportedTyped, toYamlPath } from '../../../../shared/keys/yaml-mapping.ts';
 import { unwrapFalse } from './data.ts';
 
 /**
