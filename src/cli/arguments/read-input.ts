@@ -15,9 +15,9 @@ import {
   rejectEtcdDatabase,
   withLineFeeds,
 } from '../../shared/formats/text.ts';
+import { checkText } from '../../shared/keys/check-key.ts';
 import { limits as storeLimits } from '../../shared/keys/size-limits.ts';
 import type { CommandContext } from '../command-context.ts';
-import { checkText } from './key-argument.ts';
 
 const limits = {
   /** Maximum length of a document that is parsed in one piece. */

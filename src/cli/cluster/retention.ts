@@ -1,6 +1,7 @@
 import { singleKeyRange, underPrefix } from '../../client/keys/key-range.ts';
 import type { RetentionRule } from '../../client/keys/retention-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -12,7 +13,6 @@ import {
 } from '../arguments/confirm.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { argument, flag, numberUpTo, parseTtl } from '../arguments/flags.ts';
-import { checkKey } from '../arguments/key-argument.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../command-context.ts';
 import {
   listFormats,

@@ -1,3 +1,4 @@
+import { hasKey } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
@@ -7,7 +8,6 @@ import type { CommandContext, LocalRun } from '../command-context.ts';
 import { isJson } from '../output/output.ts';
 import { samplesMax } from './key-selection.ts';
 import { keyToPaste } from './key-to-paste.ts';
-import { hasKey } from './read-keys.ts';
 import { slashHint } from './slash-hint.ts';
 
 /** The keys that were not found, plus the command to suggest if a key turns out to be a folder. */

@@ -1,7 +1,9 @@
 import { describeKeyRange, underPrefix } from '../../client/keys/key-range.ts';
+import { hasKey } from '../../client/keys/read-keys.ts';
 import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
 import {
   compilePattern,
   hasPatternCharacters,
@@ -12,10 +14,8 @@ import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { argument, flag, type OptionsOf } from '../arguments/flags.ts';
-import { checkKey } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type FolderContext, relativeKeyPath } from './key-to-paste.ts';
-import { hasKey } from './read-keys.ts';
 
 /** A key range with an optional pattern filter. `matching` is passed to the client as options. */
 export interface Selection {

@@ -1,4 +1,5 @@
 import { singleKeyRange } from '../../client/keys/key-range.ts';
+import { hasKey } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
@@ -7,7 +8,6 @@ import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import type { CommandContext } from '../command-context.ts';
 import { keyToPaste } from './key-to-paste.ts';
-import { hasKey } from './read-keys.ts';
 
 /**
  * Returns a hint if a missing key or folder exists with the leading slash added or removed. The check costs up to two

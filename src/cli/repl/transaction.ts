@@ -1,11 +1,11 @@
 import type { AnyOperation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
 import { limits as sharedLimits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { parseTtl } from '../arguments/flags.ts';
-import { checkKey } from '../arguments/key-argument.ts';
 import { partitionArguments } from '../arguments/partition-arguments.ts';
 import { readValue } from '../arguments/read-input.ts';
 import { parseIncrement } from '../arguments/write-options.ts';

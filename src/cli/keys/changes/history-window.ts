@@ -1,3 +1,4 @@
+import { peek } from '../../../client/keys/read-keys.ts';
 import type {
   CallOptions,
   HistoryMessage,
@@ -8,7 +9,6 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
-import { peek } from '../read-keys.ts';
 import { extractChanges, type KeyChange } from './change-output.ts';
 
 const limits = {

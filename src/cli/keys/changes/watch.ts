@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
@@ -23,7 +24,6 @@ import {
   selectionFlags,
   watchedRange,
 } from '../key-selection.ts';
-import { hasKey, peek } from '../read-keys.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { unsafeArgumentReason } from '../skipped-keys.ts';
 import { extractChanges, type KeyChange } from './change-output.ts';

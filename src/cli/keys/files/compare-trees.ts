@@ -1,10 +1,10 @@
 import { rejectIfRestricted, underPrefix } from '../../../client/keys/key-range.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkText } from '../../arguments/key-argument.ts';
 import { type Run, withOptions } from '../../command-context.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Plan, planChanges, planPruning } from './plan.ts';

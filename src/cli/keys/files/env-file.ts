@@ -3,12 +3,17 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { malformedInputError } from '../../../shared/failures.ts';
 import { positionAt } from '../../../shared/formats/text.ts';
+import {
+  byVariableName,
+  describeRenamed,
+  variableName,
+  verbatimName,
+} from '../../../shared/keys/variable-names.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator } from './interpolation.ts';
-import { byVariableName, describeRenamed, variableName, verbatimName } from './variable-names.ts';
 
 /**
  * Prefix of the comment that records a variable's original key, since `DB_HOST` could come from `db/host` or `db-host`.

@@ -2,6 +2,7 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode } from '../../../shared/failures.ts';
 import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
+import { keepNamesHint } from '../../../shared/keys/variable-names.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
@@ -27,7 +28,6 @@ import { SkippedKeys } from '../skipped-keys.ts';
 import { formatEnv } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
 import { endsMidSegment, filterExpiring, warnAboutKeys, withoutLeased } from './read-tree.ts';
-import { keepNamesHint } from './variable-names.ts';
 import { formatYaml } from './yaml-tree.ts';
 
 const flags = [

@@ -1,8 +1,8 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { checkKey, checkValueSize } from '../../../shared/keys/check-key.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { isExportedTyped, toYamlPath } from '../../../shared/keys/yaml-mapping.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
 import { formatKeyCount, KeyTally } from '../key-selection.ts';
 
 /** Ways in which `export -o yaml` output can differ from the applied file. */

@@ -3,6 +3,7 @@ import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
+import { byVariableName, variableName } from '../../../shared/keys/variable-names.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
@@ -20,7 +21,6 @@ import { readAllItems, readItems } from './read-items.ts';
 import { endsMidSegment, warnAboutKeys } from './read-tree.ts';
 import { siblingError, siblingsFlag } from './sibling-trees.ts';
 import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
-import { byVariableName, variableName } from './variable-names.ts';
 
 /** Help text on input formats, shared by `apply` and `diff`. */
 export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.

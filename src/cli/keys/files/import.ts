@@ -1,11 +1,11 @@
 import type { ImportedItem, ImportResult } from '../../../client/kv-api.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { api } from '../../../api/gen/messages.js';
+import { findEach } from '../../../client/keys/read-keys.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -11,7 +12,6 @@ import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { bytes, decodePrefix } from '../../../shared/msgpack/codec.ts';
 import { parseGoBatchKeys } from '../../../shared/msgpack/go-batch.ts';
 import { type InputContext, readLines } from '../../arguments/read-input.ts';
-import { findEach } from '../read-keys.ts';
 
 const limits = {
   /** Node.js limits a single read to just under 2 GiB. */

@@ -4,9 +4,9 @@ import type { ImportedItem } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { malformedInputError } from '../../../shared/failures.ts';
 import { parseJsonRecord } from '../../../shared/formats/json.ts';
+import { checkKey, checkValueSize } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { JsonRecord } from '../../arguments/json-records.ts';
-import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
 import { KeyTally } from '../key-selection.ts';
 import type { ExportFormat } from './file-format.ts';
 

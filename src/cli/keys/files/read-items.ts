@@ -1,9 +1,9 @@
 import { underPrefix } from '../../../client/keys/key-range.ts';
+import { findEach } from '../../../client/keys/read-keys.ts';
 import type { CallOptions, Item, RestrictionListener } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { findEach } from '../read-keys.ts';
 
 const limits = {
   /** Maximum number of concurrent get requests. */

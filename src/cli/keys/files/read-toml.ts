@@ -1,6 +1,6 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { malformedInputError } from '../../../shared/failures.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';

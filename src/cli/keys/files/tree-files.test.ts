@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
+import { variableName } from '../../../shared/keys/variable-names.ts';
 import { readDesired } from './desired-values.ts';
 import { formatEnv } from './env-file.ts';
-import { variableName } from './variable-names.ts';
 import { formatYaml } from './yaml-tree.ts';
 
 async function valuesIn(stdin: string | Buffer): Promise<ReadonlyMap<string, Uint8Array>> {

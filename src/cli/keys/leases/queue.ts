@@ -1,7 +1,7 @@
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { peek } from '../../../client/keys/read-keys.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { durationOption } from '../../arguments/flags.ts';
-import { peek } from '../read-keys.ts';
 /**
  * The --ttl flag for locks and elections. Each participant queues by creating a key under NAME/, attached to a lease
  * with this TTL.

@@ -1,3 +1,4 @@
+import { hasKey, readKeys } from '../../../client/keys/read-keys.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
@@ -11,7 +12,6 @@ import {
   type Selection,
   selectionFlags,
 } from '../key-selection.ts';
-import { hasKey, readKeys } from '../read-keys.ts';
 
 const flags = [...selectionFlags('succeed if any key has this prefix'), ...consistencyFlags];
 

@@ -1,3 +1,4 @@
+import { readKeys, readKeysAt } from '../../../client/keys/read-keys.ts';
 import type { ItemRead, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -19,7 +20,6 @@ import {
   selectionFlags,
   watchedRange,
 } from '../key-selection.ts';
-import { readKeys, readKeysAt } from '../read-keys.ts';
 import { isHumanOutput, recordFlags, recordFormats } from '../record-printer.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { type Entries, printEntries } from './entry-output.ts';

@@ -1,8 +1,8 @@
+import { peek } from '../../../client/keys/read-keys.ts';
 import type { Item, KeyRange, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import { peek } from '../read-keys.ts';
 import type { Cluster } from './revision-log.ts';
 
 /** Reads a range into a map indexed by raw key bytes, as latin1 strings. */

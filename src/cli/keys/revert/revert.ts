@@ -1,19 +1,19 @@
 import { rejectIfRestricted, singleKeyRange } from '../../../client/keys/key-range.ts';
+import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-trees.ts';
 import { folderHint } from '../folder-hint.ts';
 import { formatKeySamples, parsePrefixSelection } from '../key-selection.ts';
-import { hasKey, peek } from '../read-keys.ts';
 import { checkRemainder } from './remainder.ts';
 import { describeScope, type Reversal, type Scope, suggestCommand } from './reversal.ts';
 import {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../../shared/errors.ts';
+import { keepNamesHint } from '../../../shared/keys/variable-names.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { childEnvironment } from '../../environment.ts';
 import { write } from '../../output/output.ts';
 import type { Launcher } from '../../programs/launcher.ts';
-import { keepNamesHint } from '../files/variable-names.ts';
 import { KeyDirectory } from './files/key-directory.ts';
 import { renderFiles, replaceFiles, type TemplateFile } from './files/output-files.ts';
 import { PendingReload } from './files/pending-reload.ts';

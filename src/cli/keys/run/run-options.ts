@@ -2,6 +2,7 @@ import { constants } from 'node:os';
 import { dirname } from 'node:path/posix';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
+import { checkKey, checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import {
   durationOption,
@@ -12,7 +13,6 @@ import {
   parseWholeNumber,
   repeatable,
 } from '../../arguments/flags.ts';
-import { checkKey, checkText } from '../../arguments/key-argument.ts';
 
 /**
  * Returns the --rolling timing options with their defaults. The flags themselves have no defaults, so that validation

@@ -7,7 +7,7 @@ import {
   describeRenamed,
   variableName,
   verbatimName,
-} from '../files/variable-names.ts';
+} from '../../../shared/keys/variable-names.ts';
 import type { RunOptions } from './run-options.ts';
 import { type Entry, invalidKeyError } from './watched-keys.ts';
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { followRange } from '../../../client/keys/follow-range.ts';
+import { peek } from '../../../client/keys/read-keys.ts';
 import type { RestrictionListener, WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { onAbort } from '../../../shared/async/abort.ts';
@@ -8,7 +9,6 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Run } from '../../command-context.ts';
 import { connectionListeners } from '../connection-listeners.ts';
-import { peek } from '../read-keys.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import type { RunOptions } from './run-options.ts';
 import { StatusReporter } from './status-reporter.ts';

@@ -1,9 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { formatWriteResult } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printResult } from '../../output/output.ts';

@@ -1,12 +1,12 @@
 import { describeKeyRange, underPrefix } from '../../../client/keys/key-range.ts';
 import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';

@@ -7,11 +7,11 @@ import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolveValueFormat } from '../../../terminal/value-lines.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { formatWriteResult, noteFlag } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import {

@@ -1,6 +1,6 @@
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { noteFlag, parseIncrement, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';

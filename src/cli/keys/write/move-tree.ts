@@ -2,12 +2,12 @@ import { resolveConnection } from '../../../client/contexts/resolve-connection.t
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { formatStderrMessage, write } from '../../output/output.ts';

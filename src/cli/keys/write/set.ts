@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { checkKey, checkText } from '../../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
@@ -12,7 +13,6 @@ import {
   parseTtl,
   parseWholeNumber,
 } from '../../arguments/flags.ts';
-import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import { readValue } from '../../arguments/read-input.ts';
 import {
   formatWriteResult,

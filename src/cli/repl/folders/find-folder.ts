@@ -1,15 +1,15 @@
 import { singleKeyRange } from '../../../client/keys/key-range.ts';
+import { hasKey } from '../../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
-import { checkText } from '../../arguments/key-argument.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { type FolderContext, keyToPaste } from '../../keys/key-to-paste.ts';
-import { hasKey } from '../../keys/read-keys.ts';
 import { slashHint } from '../../keys/slash-hint.ts';
 import { printWarning } from '../../output/output.ts';
 import { checkPath } from './check-path.ts';

@@ -1,11 +1,11 @@
 import type { Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern } from '../../../shared/keys/key-pattern.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { wantsJson } from '../../arguments/argv.ts';
 import { placeholderOf } from '../../arguments/flags.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
 import {
   type CommandContext,
   type CommandEntry,

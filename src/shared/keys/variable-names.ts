@@ -1,5 +1,5 @@
-import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
+import { MokvError } from '../errors.ts';
+import { quoted } from '../text/quoted.ts';
 
 const limits = { namesShown: 5 } as const;
 

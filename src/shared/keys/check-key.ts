@@ -1,6 +1,6 @@
-import { MokvError } from '../../shared/errors.ts';
-import { limits } from '../../shared/keys/size-limits.ts';
-import { quoted } from '../../shared/text/quoted.ts';
+import { MokvError } from '../errors.ts';
+import { quoted } from '../text/quoted.ts';
+import { limits } from './size-limits.ts';
 
 /** Throws USAGE if a server would reject the key. */
 export function checkKey(key: string): string {

@@ -1,7 +1,7 @@
-import { singleKeyRange } from '../../client/keys/key-range.ts';
-import type { ItemRead, KeyRange, MatchOptions, ReadOptions } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
 import type { PastTime } from '../../shared/time/past-time.ts';
+import type { ItemRead, KeyRange, MatchOptions, ReadOptions } from '../kv-api.ts';
+import type { KvClient } from '../kv-client.ts';
+import { singleKeyRange } from './key-range.ts';
 
 const limits = {
   concurrentReads: 32,
