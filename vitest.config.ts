@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { QuietReporter } from './test/support/quiet-reporter.ts';
 
 /** No test is retried: an intermittent failure is a bug in the test or a race in mokv. */
 const realProcesses = {
@@ -66,6 +67,7 @@ export default defineConfig({
     // By default, Vitest leaves one CPU idle, which is half of a two-core machine. The `npm test` suites are light and
     // often wait, so extra workers improve utilization.
     maxWorkers: process.env.npm_lifecycle_event === 'test' ? 4 : '100%',
+    reporters: [new QuietReporter()],
     sequence: { sequencer: LongFilesFirst },
     // Raise the poll timeout, because a busy machine can stall a process for longer than the 1 s default.
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
