@@ -85,7 +85,11 @@ export default defineConfig({
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, ['test/{system,leaks}/**/*.test.ts', 'test/compat/*.test.ts', colocatedInteropTests]),
+      project('system', realProcesses, [
+        'test/{system,leaks}/**/*.test.ts',
+        'test/compat/*.test.ts',
+        colocatedInteropTests,
+      ]),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),

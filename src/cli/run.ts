@@ -49,7 +49,7 @@ async function loadAndRun(
 
 async function withPaths(entry: CommandEntry, { folder }: CommandContext): Promise<CommandEntry> {
   if (folder === undefined) return entry;
-  const { inFolder } = await import('./repl/folders/in-folder.ts');
+  const { inFolder } = await import('./repl/in-folder.ts');
   return inFolder(entry);
 }
 

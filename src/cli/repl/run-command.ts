@@ -9,7 +9,7 @@ import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { formatReplLine, suggestionError, translate } from '../other-tools/translate.ts';
 import { write } from '../output/output.ts';
 import { run } from '../run.ts';
-import { isFolderCommand } from './folders/folder-commands.ts';
+import { isFolderCommand } from './folder-commands.ts';
 import { isPaged } from './pager.ts';
 import type { Session } from './session.ts';
 import { shellHelp } from './shell-help.ts';
@@ -45,7 +45,7 @@ export async function runCommand(
 /** Rewrites `ls` to `list` if the line has a flag that the interactive, single-level `ls` does not support. */
 async function withListForLs(words: readonly string[]): Promise<readonly string[]> {
   const at = commandIndex(words);
-  const isList = words[at] === 'ls' && (await import('./folders/ls.ts')).needsList(words);
+  const isList = words[at] === 'ls' && (await import('../keys/folders/ls.ts')).needsList(words);
   return isList ? words.with(at, 'list') : words;
 }
 

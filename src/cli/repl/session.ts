@@ -10,7 +10,7 @@ import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { ShellOutput } from './command-output.ts';
-import { isCd, withFolderCommands } from './folders/folder-commands.ts';
+import { isCd, withFolderCommands } from './folder-commands.ts';
 import { noInput } from './no-input.ts';
 import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';

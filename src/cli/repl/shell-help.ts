@@ -3,7 +3,7 @@ import { namesByGroup } from '../help/global-help.ts';
 import { type Row, wrappedColumns } from '../help/layout.ts';
 import { topicNames } from '../help-topics.ts';
 import { dotCommandNames } from './dot-commands.ts';
-import { folderCommandNames, isFolderCommand } from './folders/folder-commands.ts';
+import { folderCommandNames, isFolderCommand } from './folder-commands.ts';
 
 /** Summarizes all REPL features on one 80x24 screen. */
 export function shellHelp(context: CommandContext): string {

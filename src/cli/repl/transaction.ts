@@ -10,10 +10,10 @@ import { partitionArguments } from '../arguments/partition-arguments.ts';
 import { readValue } from '../arguments/read-input.ts';
 import { parseIncrement } from '../arguments/write-options.ts';
 import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
-import { formatResultLine, toResultRecord } from '../keys/operations/operation-output.ts';
+import { formatResultLine, toResultRecord } from '../output/operation-output.ts';
 import { formatStderrMessage, printJson, write } from '../output/output.ts';
 import { printValue } from '../output/value-output.ts';
-import { resolveKeys } from './folders/in-folder.ts';
+import { resolveKeys } from './in-folder.ts';
 
 const limits = {
   timeoutMs: 5000,

@@ -12,6 +12,7 @@ import { type InputLine, readLines } from '../../arguments/read-input.ts';
 import { noteFlag, parseIncrement } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
+import { formatResultLine, missingKeyNote, toResultRecord } from '../../output/operation-output.ts';
 import {
   BufferedOutput,
   formatStderrMessage,
@@ -21,7 +22,6 @@ import {
 } from '../../output/output.ts';
 import { inChangeset } from '../changeset.ts';
 import { isMarker, setMarker } from './marker-keys.ts';
-import { formatResultLine, missingKeyNote, toResultRecord } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
 export const command = defineCommand({

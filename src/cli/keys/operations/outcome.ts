@@ -6,8 +6,8 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { formatWriteResult, parseRequestId } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
+import { formatResult, outcomeFields } from '../../output/operation-output.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
-import { formatResult, outcomeFields } from './operation-output.ts';
 
 export const command = defineCommand({
   sentence: 'Show the result of a recent write by its request ID.',

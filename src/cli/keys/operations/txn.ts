@@ -8,9 +8,9 @@ import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
 import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
+import { formatResultLine, missingKeyNote, toResultRecord } from '../../output/operation-output.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
 import { txnWithMarkers } from './marker-keys.ts';
-import { formatResultLine, missingKeyNote, toResultRecord } from './operation-output.ts';
 
 export const command = defineCommand({
   sentence: 'Run an atomic compare/then/else transaction.',

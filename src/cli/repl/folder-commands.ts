@@ -1,6 +1,6 @@
-import { withoutRepeat } from '../../../terminal/shell-words.ts';
-import { commandIndex } from '../../arguments/argv.ts';
-import type { CommandEntry } from '../../command-context.ts';
+import { withoutRepeat } from '../../terminal/shell-words.ts';
+import { commandIndex } from '../arguments/argv.ts';
+import type { CommandEntry } from '../command-context.ts';
 
 const common = { group: 'Keys', readOnly: true } as const;
 
@@ -10,16 +10,26 @@ const folderCommands: readonly CommandEntry[] = [
     ...common,
     name: 'cd',
     summary: 'Change the current folder',
-    load: async () => ({ command: (await import('./cd.ts')).cdCommand }),
+    load: async () => ({ command: (await import('../keys/folders/cd.ts')).cdCommand }),
   },
   {
     ...common,
     name: 'pwd',
     summary: 'Print the current folder',
-    load: async () => ({ command: (await import('./cd.ts')).pwdCommand }),
+    load: async () => ({ command: (await import('../keys/folders/cd.ts')).pwdCommand }),
   },
-  { ...common, name: 'ls', summary: 'List one level of a folder', load: () => import('./ls.ts') },
-  { ...common, name: 'tree', summary: 'Show a folder as a tree', load: () => import('./tree.ts') },
+  {
+    ...common,
+    name: 'ls',
+    summary: 'List one level of a folder',
+    load: () => import('../keys/folders/ls.ts'),
+  },
+  {
+    ...common,
+    name: 'tree',
+    summary: 'Show a folder as a tree',
+    load: () => import('../keys/folders/tree.ts'),
+  },
 ];
 
 export const folderCommandNames: readonly string[] = folderCommands.map(({ name }) => name);

@@ -12,21 +12,16 @@ import { endOfFlags } from '../../arguments/argv.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { type Declaration, defineCommand, type Run, withOptions } from '../../command-context.ts';
-import { treePrefix } from '../../keys/files/read-tree.ts';
-import { emptySelectionError, type Selection } from '../../keys/key-selection.ts';
-import { keyToPaste } from '../../keys/key-to-paste.ts';
-import { columnFlags, printEntries } from '../../keys/read/entry-output.ts';
-import { command as list } from '../../keys/read/list.ts';
-import {
-  afterFlag,
-  type ListedEntry,
-  listEntries,
-  reverseFlag,
-} from '../../keys/read/list-entries.ts';
-import { isHumanOutput, recordFlags } from '../../keys/record-printer.ts';
-import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
+import { treePrefix } from '../files/read-tree.ts';
+import { emptySelectionError, type Selection } from '../key-selection.ts';
+import { keyToPaste } from '../key-to-paste.ts';
+import { columnFlags, printEntries } from '../read/entry-output.ts';
+import { command as list } from '../read/list.ts';
+import { afterFlag, type ListedEntry, listEntries, reverseFlag } from '../read/list-entries.ts';
+import { isHumanOutput, recordFlags } from '../record-printer.ts';
+import { noteIfRestricted } from '../restricted-reads.ts';
 import { findFolder, folderNotFound, resolveTarget } from './find-folder.ts';
 
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;

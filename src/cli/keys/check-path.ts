@@ -1,13 +1,8 @@
-import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
-import {
-  isAbsolutePath,
-  looksLikeFullKey,
-  pathTo,
-  resolvePath,
-} from '../../../terminal/key-path.ts';
-import type { FolderContext } from '../../keys/key-to-paste.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
+import { isAbsolutePath, looksLikeFullKey, pathTo, resolvePath } from '../../terminal/key-path.ts';
+import type { FolderContext } from './key-to-paste.ts';
 
 /** Rejects an ambiguous path. `kind` is the noun used in the error message, such as "key". */
 export function checkPath(place: FolderContext, kind: string, path: string): void {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
 
 const cluster = commandsForEachTest();
 

@@ -7,7 +7,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, writeLines } from '../../output/output.ts';
-import { checkFolderIsKnown } from './check-path.ts';
+import { checkFolderIsKnown } from '../check-path.ts';
 import {
   findFolder,
   folderArgument,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { commandContext } from '../../../../test/support/cli/command-run.ts';
-import { placeholderOf } from '../../arguments/flags.ts';
-import type { Declaration, GroupDeclaration } from '../../command-context.ts';
-import { commandTable } from '../../command-table.ts';
-import { run } from '../../run.ts';
+import { commandContext } from '../../../test/support/cli/command-run.ts';
+import { placeholderOf } from '../arguments/flags.ts';
+import type { Declaration, GroupDeclaration } from '../command-context.ts';
+import { commandTable } from '../command-table.ts';
+import { run } from '../run.ts';
 
 type AnyDeclaration = Declaration | GroupDeclaration;
 

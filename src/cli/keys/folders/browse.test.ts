@@ -3,7 +3,7 @@ import { commandsForEachTest } from '../../../../test/support/cli/command-cluste
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import type { CommandShell, LineTerminal } from '../../../terminal/command-shell.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
-import { openCommandShell } from '../run-line.ts';
+import { openCommandShell } from '../../repl/run-line.ts';
 
 const cluster = commandsForEachTest();
 let shell: CommandShell;

@@ -1,11 +1,11 @@
 import type { Option } from 'commander';
-import { MokvError } from '../../../shared/errors.ts';
-import { checkKey } from '../../../shared/keys/check-key.ts';
-import { escapePattern } from '../../../shared/keys/key-pattern.ts';
-import { jsonText, quoted } from '../../../shared/text/quoted.ts';
-import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
-import { wantsJson } from '../../arguments/argv.ts';
-import { placeholderOf } from '../../arguments/flags.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
+import { escapePattern } from '../../shared/keys/key-pattern.ts';
+import { jsonText, quoted } from '../../shared/text/quoted.ts';
+import { resolvePath, splitPath } from '../../terminal/key-path.ts';
+import { wantsJson } from '../arguments/argv.ts';
+import { placeholderOf } from '../arguments/flags.ts';
 import {
   type CommandContext,
   type CommandEntry,
@@ -14,11 +14,11 @@ import {
   type LocalRun,
   mayMutate,
   withOptions,
-} from '../../command-context.ts';
-import { treePrefix } from '../../keys/files/read-tree.ts';
-import { commandAtRoot, type FolderContext } from '../../keys/key-to-paste.ts';
-import { writeLines } from '../../output/output.ts';
-import { checkFolderIsKnown, checkPath } from './check-path.ts';
+} from '../command-context.ts';
+import { checkFolderIsKnown, checkPath } from '../keys/check-path.ts';
+import { treePrefix } from '../keys/files/read-tree.ts';
+import { commandAtRoot, type FolderContext } from '../keys/key-to-paste.ts';
+import { writeLines } from '../output/output.ts';
 
 type Kind = 'key' | 'prefix' | 'pattern' | 'tree';
 

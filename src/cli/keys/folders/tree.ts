@@ -6,10 +6,10 @@ import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { treePrefix } from '../../keys/files/read-tree.ts';
-import { noteIfRestricted } from '../../keys/restricted-reads.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
+import { treePrefix } from '../files/read-tree.ts';
+import { noteIfRestricted } from '../restricted-reads.ts';
 import { findFolder, folderArgument, folderNotFound, resolveTarget } from './find-folder.ts';
 
 const limits = {

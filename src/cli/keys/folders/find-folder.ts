@@ -9,10 +9,10 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { type FolderContext, keyToPaste } from '../../keys/key-to-paste.ts';
-import { slashHint } from '../../keys/slash-hint.ts';
 import { printWarning } from '../../output/output.ts';
-import { checkPath } from './check-path.ts';
+import { checkPath } from '../check-path.ts';
+import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
+import { slashHint } from '../slash-hint.ts';
 
 export const folderArgument = argument(
   '[folder]',
