@@ -315,7 +315,7 @@ function parseOrigin(path: string, line: string): SnapshotOrigin {
 }
 
 /**
- * Creates the error for restoring users from a backup that has none, e.g. one from an older release. Proceeding would
+ * Creates the error for restoring users from a backup that has none, e.g. one from 0.2 and earlier. Proceeding would
  * delete every user in the cluster.
  */
 export function noUsersToRestore(): MokvError {

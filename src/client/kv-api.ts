@@ -74,8 +74,8 @@ export interface Item {
   /** The ID of the lease that the key is attached to, or 0 if there is none. */
   readonly leaseId: number;
   /**
-   * The author of the last change. Range reads include it only with `authors`. Not available for keys written by older
-   * releases or copied from etcd.
+   * The author of the last change. Range reads include it only with `authors`. Not available for keys written by
+   * 0.2 and earlier or copied from etcd.
    */
   readonly author?: Author;
 }
@@ -101,7 +101,7 @@ export interface RequestId {
 }
 
 export interface NoteOptions {
-  /** The reason for the change, up to 256 bytes. Ignored by older servers. */
+  /** The reason for the change, up to 256 bytes. Ignored by servers of 0.2 and earlier. */
   readonly note?: string | undefined;
   /** An ID from `newChangeset`. `mokv revert` undoes all writes in a changeset together. */
   readonly changeset?: string | undefined;
@@ -165,7 +165,7 @@ export interface KeyRange {
 }
 
 /**
- * @deprecated Use `KeyRange`. This type and the range methods' type parameter exist only for backward compatibility.
+ * @deprecated Use `KeyRange`. This type and the range methods' type parameter remain for code written for release 0.2.
  */
 export type Bounded<Range extends KeyRange> = Range;
 
@@ -201,10 +201,10 @@ export interface RangeOptions extends MatchOptions {
   readonly delimiter?: string | undefined;
   /**
    * A secondary delimiter. Like `delimiter`, but keys are only collapsed if at least two would be in the group. Ignored
-   * by older servers.
+   * by servers of 0.2 and earlier.
    */
   readonly softDelimiter?: string | undefined;
-  /** Truncates values to this many bytes. Ignored by older servers. */
+  /** Truncates values to this many bytes. Ignored by servers of 0.2 and earlier. */
   readonly valueBytesMax?: number | undefined;
   /** Includes `author` in each item. */
   readonly authors?: boolean | undefined;
@@ -435,14 +435,14 @@ export type Outcome =
   | {
       readonly known: true;
       /**
-       * The write's result. For backward compatibility, it uses only the existing `OperationResult` types: a
+       * The write's result. For compatibility, it uses only the `OperationResult` types of 0.3 and earlier: a
        * transaction or lease grant is reported as a `set` with its revision, and a lease revocation as a `deleteRange`.
        * A transaction whose comparisons failed is reported as a `failure` with CONDITION_FAILED.
        */
       readonly result: OperationResult;
       /** Set only for a transaction that ran its `success` or `failure` list. */
       readonly txn?: Pick<TxnResult, 'succeeded' | 'revision'>;
-      /** Set only for a lease grant. Requires server version 0.4.0 or later. */
+      /** Set only for a lease grant. Servers of 0.3 and earlier omit it. */
       readonly lease?: Pick<LeaseInfo, 'id' | 'ttlMs'>;
     }
   | { readonly known: false };

@@ -262,7 +262,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       const request = { leaseId: call.leaseId ?? 0, limit: toWireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
       const { leases } = await this.#calls.unary(keysService.leases, request, kind, call);
-      // Also apply the limit here, because older servers ignore it.
+      // Also apply the limit here, because servers of release 0.1 ignore it.
       return leases.slice(0, request.limit || undefined).map(toLeaseInfo);
     });
   }

@@ -15,10 +15,10 @@ const unsupportedMessages: Partial<Record<Feature, string>> = {
   retention: 'the server version does not support retention',
 };
 
-/** Matches the errors that older servers and Go mökv return for an unknown method. */
+/** Matches the errors that Go mökv and servers of 0.3 and earlier return for an unknown method. */
 const unknownMethod = /has no (such )?method|not implement|unknown (service|method)/;
 
-/** Matches the error that older servers return for an increment in a transaction, batch or pipeline. */
+/** Matches the error that servers of 0.2 and earlier return for an increment in a transaction, batch or pipeline. */
 const unknownOperation = /^an operation of no (known )?kind/;
 
 /** Returns a clearer error if the call failed because the server is too old. Returns any other error unchanged. */

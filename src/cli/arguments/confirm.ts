@@ -51,7 +51,7 @@ export async function confirm(
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
 }
 
-/** For a risk that earlier releases did not detect: asks at a terminal, and only warns in a script. */
+/** For a risk that 0.4 and earlier did not detect: asks at a terminal, and only warns in a script. */
 export function confirmOrWarn(
   run: LocalRun<ConfirmOptions & AddressOptions>,
   risk: string,

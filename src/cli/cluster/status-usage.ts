@@ -7,7 +7,7 @@ type Usage = Pick<mokv.v1.IStatusResponse, 'memory' | 'clients'>;
 /** Width available after the labels of `mokv status` on an 80-column terminal. */
 const columns = 67;
 
-/** Returns the memory and client lines of `mokv status`. Older nodes don't report this data. */
+/** Returns the memory and client lines of `mokv status`. Nodes of 0.3 and earlier don't report this data. */
 export function usageFields({ memory, clients }: Usage): Record<keyof Usage, string[]> {
   return {
     memory: memory ? [poolText(memory), ...waitingTexts(memory)] : [],

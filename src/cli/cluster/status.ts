@@ -94,6 +94,7 @@ export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessm
     leader: status.leaderId === '' ? null : { id: status.leaderId, addr: status.leaderAddr },
     cluster: { id: status.clusterId || null, version: status.clusterVersion || 1 },
     term: status.term,
+    // Nodes of 0.2 and earlier always use the default, and do not report it.
     election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
     quorum: contactRecord(assessment),
     log: {

@@ -5,7 +5,7 @@ import { orFailure } from '../../shared/failures.ts';
 
 /**
  * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
- * Returns `call` unchanged if the server is too old for changesets or denies permission. A denial is ignored here
+ * Returns `call` unchanged if the server has no changesets (0.3 and earlier) or denies permission. A denial is ignored
  * because the caller's write will fail with a more specific error.
  */
 export async function inChangeset(

@@ -62,8 +62,8 @@ export function historyPath(environment: Environment): string | undefined {
 }
 
 /**
- * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes secrets saved by older
- * mokv versions.
+ * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes secrets saved by
+ * 0.2 and earlier.
  */
 async function readEntries(path: string): Promise<string[]> {
   const text = await readSmallText(path, { bytesMax: limits.fileBytesMax }).catch(

@@ -131,8 +131,8 @@ export class AccessClient {
     change: {
       readonly policy: string;
       /**
-       * New contents for the access control model file. Older nodes ignore this field, in which case `modelTaken` is
-       * false in the response.
+       * New contents for the access control model file. Nodes of release 0.1 ignore this field, in which case
+       * `modelTaken` is false in the response.
        */
       readonly model?: string | undefined;
       readonly validateOnly?: boolean;
@@ -347,7 +347,7 @@ const legacyActions = new Map([
   ['write', 'produce'],
 ]);
 
-/** Translates `read` and `write` to `consume` and `produce`, the only names that older servers accept. */
+/** Translates `read` and `write` to `consume` and `produce`, the only names that servers of 0.2 and earlier accept. */
 function withLegacyAction<Question extends Rule>(question: Question): Question {
   return { ...question, action: legacyActions.get(question.action) ?? question.action };
 }

@@ -115,8 +115,8 @@ export class ClusterClient {
   }
 
   /**
-   * Fetches a member's status through the leader. Resolves with undefined if the leader cannot get it or a node's
-   * version does not support relaying.
+   * Fetches a member's status through the leader. Resolves with undefined if the leader cannot get it or a node does
+   * not support relaying (0.3 and earlier).
    */
   async relayedStatus(id: string, call: CallOptions): Promise<Status | undefined> {
     const status = await this.#status({ ofMember: id }, call);
@@ -302,7 +302,7 @@ export class ClusterClient {
     };
     const method = clusterService.restoreSnapshot;
     return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
-      // Older servers that do not support `startWithUsers` fail with this message.
+      // Servers of 0.2 and earlier do not support `startWithUsers`, and fail with this message.
       const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
       throw isOld ? clusterVersionError('users and roles') : error;
     });

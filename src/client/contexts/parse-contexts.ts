@@ -49,8 +49,8 @@ const isNonEmpty: Check = (value) => {
 
 /**
  * File suffix that marks a context's `cert` path as a token file. `mokv context import` stores token paths this way
- * because older clients reject the whole contexts file if it has an unknown field such as `tokenFile`. With the path in
- * `cert`, they fail only in that context, and do not fall back to the default certificate.
+ * because clients of 0.2 and earlier reject the whole contexts file if it has an unknown field such as `tokenFile`.
+ * With the path in `cert`, they fail only in that context, and do not fall back to the default certificate.
  */
 export const tokenSuffix = '.token';
 

@@ -12,7 +12,7 @@ export interface ActiveCertificate extends Validity {
 
 type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
 
-/** Returns a node's active certificates, sorted by expiry. Older nodes report only their server certificate. */
+/** Returns a node's active certificates, sorted by expiry. Release 0.1 reports only the server certificate. */
 export function activeCertificates({
   certificates,
   certificateExpiryMs,

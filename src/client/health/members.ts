@@ -25,7 +25,7 @@ export interface MemberRecord {
   readonly applied_index: number | null;
   /** The number of committed entries that the member has not replicated yet. */
   readonly lag: number | null;
-  // biome-ignore lint/suspicious/noExplicitAny: must be optional for code written for 0.2.0, but never undefined for 0.3.0
+  // biome-ignore lint/suspicious/noExplicitAny: optional in code for release 0.2, but never undefined for release 0.3
   readonly behind?: any;
   /**
    * Milliseconds since the member last responded to the leader. Null for the leader and for members that never
@@ -35,7 +35,7 @@ export interface MemberRecord {
   /** Round-trip time from the node that provided the gossip member list. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
-  // biome-ignore lint/suspicious/noExplicitAny: no other type is compatible with code written for both 0.2.0 and 0.3.0
+  // biome-ignore lint/suspicious/noExplicitAny: no other type suits code written for both release 0.2 and release 0.3
   readonly commit?: any;
   readonly certificate_expiry_ms: number | null;
   /** Whether the member has a leader and is neither behind nor drained. */

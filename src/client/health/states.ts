@@ -8,9 +8,7 @@ import {
 import { type ClusterView, hasRecentContact, isLeaderUnreachable } from './cluster-view.ts';
 
 const limits = {
-  /**
-   * Fallback for older leaders, which do not report `behind`: a member is behind if it lags by more entries than this.
-   */
+  /** Leaders of 0.2 and earlier do not report `behind`, so a member is behind if it lags by more entries than this. */
   lagEntries: 1000,
 } as const;
 
@@ -40,8 +38,8 @@ function worseOf(reported: MemberState, own: MemberState): MemberState {
 }
 
 /**
- * Returns a member's state as seen by the leader. Derives it from peer progress if the reported state is missing (older
- * leader) or unrecognized.
+ * Returns a member's state as seen by the leader. Derives it from peer progress if the reported state is missing
+ * (0.3 and earlier) or unrecognized.
  */
 export function stateAtLeader(status: Status, id: string): MemberState {
   const state = status.servers.find((server) => server.id === id)?.state ?? '';
@@ -57,10 +55,7 @@ export function stateAtLeader(status: Status, id: string): MemberState {
   });
 }
 
-/**
- * Returns `healthy` or the reason that the node is not ready. For older nodes, the reason is inferred from other
- * fields.
- */
+/** Returns `healthy` or the reason that the node is not ready. For 0.3 and earlier, infers it from other fields. */
 export function ownState(node: Status): MemberState {
   const { ready, notReadyReason, nodeId, alarms, leaderId, behind, lagMs, drained } = node;
   if (ready) return 'healthy';

@@ -128,8 +128,8 @@ export class KeyClient {
       checkRequired('ttlMs', ttlMs, isDuration);
       const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
       const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
-      // Older servers omit the remaining TTL. Default to the full TTL, which is accurate right after the write and is
-      // unaffected by clock skew.
+      // Servers of release 0.1 omit the remaining TTL. Default to the full TTL, which is accurate right after the write
+      // and is unaffected by clock skew.
       return toTouchResult({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
     });
   }

@@ -226,7 +226,7 @@ function toAuthor({ user, timeMs, note, changeset }: api.IAuthor): Author {
   };
 }
 
-/** Returns the remaining TTL. Older servers do not report it, so it is then estimated from the local clock. */
+/** Returns the remaining TTL. Release 0.1 does not report it, so it is then estimated from the local clock. */
 function remainingTtl({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
   if (!expiresAtMs) return undefined;
   return remainingMs ?? Math.max(expiresAtMs - Date.now(), 0);
@@ -276,8 +276,8 @@ export function toTxnResult({ succeeded, revision, results }: mokv.v1.ITxnRespon
 
 export function toOutcome({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
   if (!known) return { known: false };
-  // Treat a missing result as success: servers always report failures, but older ones omit the result of a lease grant
-  // or revocation.
+  // Treat a missing result as success: servers always report failures, but 0.3 and earlier omit the result of a lease
+  // grant or revocation.
   const { txn, ...operation } = result ?? { set: {} };
   if (!txn) {
     const granted = lease && { lease: { id: lease.leaseId ?? 0, ttlMs: lease.ttlMs ?? 0 } };

@@ -5,8 +5,8 @@ type Request = mokv.v1.IRangeRequest;
 type Response = mokv.v1.RangeResponse;
 
 /**
- * Yields the responses to a Range request. If an older server ignores the filters, fetches all candidate keys and
- * applies filtering, grouping and the limit on the client.
+ * Yields the responses to a Range request. If the server ignores the filters (0.2 and earlier), fetches all candidate
+ * keys and applies filtering, grouping and the limit on the client.
  */
 export async function* rangeMessages(
   request: Request,

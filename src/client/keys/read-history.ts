@@ -83,7 +83,7 @@ function oldestRevisionOf(error: unknown): number {
   return Number(compacted) + 1;
 }
 
-/** Reads the retained versions. Returns undefined if the server is too old to support them. */
+/** Reads the retained versions. Returns undefined if the server does not support them (0.2 and earlier). */
 async function readRetained(
   calls: RoutedCalls,
   range: KeyRange,

@@ -29,8 +29,8 @@ export function restrictionReporter(
 
 /**
  * Infers from the caller's access rules whether a range read may have omitted keys that the caller cannot read. Servers
- * up to 0.3.0 omit those keys silently. Without this check, a prefix rename against an older server could mistake a
- * partial listing for a complete one and lose keys.
+ * of 0.3 and earlier omit those keys silently. Without this check, a prefix rename against such a server could
+ * mistake a partial listing for a complete one and lose keys.
  */
 async function inferRestriction(
   calls: RoutedCalls,

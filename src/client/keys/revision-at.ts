@@ -23,7 +23,7 @@ export async function findRevisionAt(time: PastTime, query: RevisionQuery): Prom
 }
 
 /**
- * Whether the server's clock is ahead of the local clock. A 0.3.0 server does not report its time, but rejects
+ * Whether the server's clock is ahead of the local clock. A server of release 0.3 does not report its time, but rejects
  * timestamps more than a minute in the future. This function queries a timestamp just past that limit, which succeeds
  * only if the server's clock is ahead.
  */

@@ -7,10 +7,7 @@ export const gossipTags = {
   commit: 'commit',
   /** Set by an empty node that requests to join as a voter. The value is a token unique to each startup. */
   join: 'join',
-  /**
-   * Set instead of `join` by a node that wants to stay a non-voter. Older leaders don't recognize this tag and ignore
-   * the node.
-   */
+  /** Set instead of `join` by a node that wants to stay a non-voter. */
   joinNonVoter: 'join_nonvoter',
   /** Set by a founding member until its cluster exists and has a leader. The value is a hash of the `founders` list. */
   founding: 'founding',

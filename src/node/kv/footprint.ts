@@ -15,7 +15,7 @@ export interface Footprint {
 
 export interface StoreFootprint extends Footprint {
   /**
-   * The estimate to use instead of `bytes` for a member running mokv 0.3.0, which needs more memory for the same data
+   * The estimate to use instead of `bytes` for a member running release 0.3, which needs more memory for the same data
    * because its buffers have more unused capacity.
    */
   readonly legacyBytes: number;

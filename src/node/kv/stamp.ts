@@ -33,7 +33,7 @@ const userBytesMax = 256;
  */
 const changesetMarker = '\xff';
 /**
- * Maximum size of encoded author metadata. This limit must not be raised, because mokv 0.3.0 drops longer metadata
+ * Maximum size of encoded author metadata. This limit must not be raised, because release 0.3 drops longer metadata
  * during a restore. The changeset ID therefore has no space of its own and counts toward `userBytesMax`.
  */
 export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;

@@ -351,7 +351,7 @@ export class Store {
 
   /**
    * Returns the author metadata to record for a command. Omits the changeset ID until all members support it, because
-   * older releases ignore that field and their state would diverge.
+   * 0.3 and earlier ignore that field and their state would diverge.
    */
   #authorFields(command: AuthorFields): AuthorFields {
     const isSkipped = command.changeset && !this.#supports('wallClock');

@@ -192,7 +192,7 @@ export function inheritTrust(
 
 /**
  * Returns the change that recreates the state from `noTrust`. It is undefined for an empty state, so that snapshots and
- * content hashes match those of releases without one.
+ * content hashes match those of 0.3 and earlier, which have none.
  */
 export function toTrustMessage(trust: Trust): TrustChange | undefined {
   const message = readTrustChange({

@@ -46,7 +46,7 @@ interface MemberMemory extends StateLimits {
   readonly isSessionsLimitSet: boolean;
 }
 
-/** Encodes the `memory` gossip tag. Version 0.3.0 sends the first five fields and ignores the rest. */
+/** Encodes the `memory` gossip tag. Release 0.3 sends the first five fields and ignores the rest. */
 export function encodeMemoryTag(
   { stateLimits, isSessionsLimitSet }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
@@ -67,7 +67,7 @@ export function encodeMemoryTag(
 
 /**
  * Parses a member's `memory` gossip tag. Returns undefined if the member advertises no valid memory budget, as with
- * mokv 0.2.0 and earlier.
+ * 0.2 and earlier.
  */
 function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
@@ -129,7 +129,7 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     for (const member of peers) {
       const memory = parseMemoryTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
-      // Versions up to 0.4.0 advertise a budget while they are still joining.
+      // Nodes of 0.4 and earlier advertise a budget while they are still joining.
       else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
     }
     exempt = peers.filter((one) => one.name !== id && isExempt(one)).map(({ name }) => name);

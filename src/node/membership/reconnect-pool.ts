@@ -98,8 +98,8 @@ function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contac
 }
 
 /**
- * Re-establishes gossip with a peer. Versions up to 0.2.0 don't report their gossip address, so the last known address
- * is used for them.
+ * Re-establishes gossip with a peer. Nodes of 0.2 and earlier don't report their gossip address, so the last known
+ * address is used for them.
  */
 async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {
   const { raft, transport, pool } = options;

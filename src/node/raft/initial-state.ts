@@ -15,7 +15,7 @@ export interface RaftOptions {
   readonly id: ServerId;
   /** This node's RPC address, as listed in the configuration. */
   readonly address: string;
-  /** The ID of this node's data directory. Omit it to behave like a release without such IDs. */
+  /** The ID of this node's data directory. Omit it to behave like 0.4 and earlier, which have none. */
   readonly directoryId?: string | undefined;
   /** Whether a node that started with an empty disk knows that it can hold the data. True by default. */
   readonly isAdmitted?: () => boolean;

@@ -47,7 +47,7 @@ interface Response extends Envelope {
   readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */
   readonly isRemovalNotice?: boolean | undefined;
-  /** The sender started with an empty disk and cannot vote yet (membership/blank.ts). Older releases don't report it. */
+  /** The sender started with an empty disk and cannot vote yet (membership/blank.ts). Unset in 0.4 and earlier. */
   readonly isBlank?: boolean | undefined;
 }
 
@@ -160,7 +160,7 @@ export interface TimeoutNowResponse extends Response {
 /** A follower's request for a read index (Raft thesis §6.4). Specific to mokv and never sent to Go peers. */
 export interface ReadIndex extends Envelope {
   readonly type: 'readIndex';
-  /** Whether the sender would have acknowledged a heartbeat of this term. Older releases don't report it. */
+  /** Whether the sender would have acknowledged a heartbeat of this term. Unset in 0.3 and earlier. */
   readonly mayVote?: boolean | undefined;
 }
 

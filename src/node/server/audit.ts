@@ -13,7 +13,7 @@ export interface AuditedCaller {
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: { readonly id: string; readonly hash: string } | undefined;
-    /** The validity dates are empty if an older node forwarded the call. */
+    /** The validity dates are empty in calls forwarded by 0.3 and earlier. */
     readonly sslPeerCertificate?:
       | Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'>
       | undefined;

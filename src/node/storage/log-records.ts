@@ -150,7 +150,7 @@ export interface Head {
   readonly base: Position;
   /** The position of the last entry, or `base` when there is none. */
   readonly last: Position;
-  /** The last known commit index. Absent if written by mokv 0.1.0. */
+  /** The last known commit index. Absent if written by release 0.1. */
   readonly commitIndex?: number | undefined;
 }
 

@@ -48,7 +48,7 @@ interface NodeFields {
   readonly format: number;
   readonly nodeId: string;
   readonly created: string;
-  /** Tells this directory from others of the same node (raft/membership/directory.ts). Older releases write none. */
+  /** Tells this directory from others of the same node (raft/membership/directory.ts). Absent in 0.4 and earlier. */
   readonly directoryId: string | undefined;
 }
 
@@ -62,7 +62,7 @@ export async function writeNodeFile(path: string, nodeId: string): Promise<void>
   });
 }
 
-/** Returns the directory's ID, and first assigns one if an older release created the directory. */
+/** Returns the directory's ID, and first assigns one if the directory is from 0.4 and earlier. */
 export async function ensureDirectoryId(path: string): Promise<string> {
   const fields = await requireFields(path);
   if (fields.directoryId !== undefined) return fields.directoryId;

@@ -13,9 +13,10 @@ export interface ClusterIdentity {
 
 /**
  * Cluster versions. The leader upgrades to the next one as soon as every member supports it. A release without that
- * support would apply later entries differently, so it cannot join.
+ * support would apply later entries differently, so it cannot join. Release 0.2 supports versions up to 5, release 0.3
+ * up to 9, and release 0.4 up to 12.
  *
- *  1  The rules of release 0.1.0, whose clusters have no ID.
+ *  1  The rules of release 0.1, whose clusters have no ID.
  *  2  The cluster has an ID.
  *  3  A user cannot evict other users' client sessions. Messages from removed members are rejected.
  *  4  etcd API support (kv/commands/command-versions.ts). The history is replicated, and leases use elapsed time.

@@ -12,8 +12,8 @@ const causePatterns = [
 ];
 
 /**
- * Infers an event's code and fields from its text, because nodes up to 0.3.0 send no code and few fields. Event text
- * must not be parsed anywhere else. Returns all matching interpretations in catalog order.
+ * Infers an event's code and fields from its text, because nodes of 0.3 and earlier send no code and few fields. Event
+ * text must not be parsed anywhere else. Returns all matching interpretations in catalog order.
  */
 export function inferFields({
   type,

@@ -2,7 +2,7 @@ const timeBytes = 6;
 const hourMs = 60 * 60 * 1000;
 const dayMs = 24 * hourMs;
 
-/** How far releases whose serial numbers are entirely random backdate certificates. */
+/** How far 0.3 and earlier, whose serial numbers are entirely random, backdate certificates. */
 const backdateMaxMs = 5 * 60 * 1000;
 
 /**

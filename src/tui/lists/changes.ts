@@ -26,7 +26,7 @@ export interface ChangeRow {
   readonly revision: number;
   readonly key: string;
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
-  /** Author metadata. Nodes running older versions do not send it. */
+  /** Author metadata. Nodes of 0.2 and earlier do not send it. */
   readonly author?: Author | undefined;
   /** The value before the change, or undefined if there was none. */
   readonly before: ValuePreview | undefined;

@@ -242,8 +242,8 @@ function onElected(
       lastContactMs(one) <= (stepDown ?? one).timeMs,
   );
   const ms = event.timeMs - Math.max(...losses.map(lastContactMs));
-  // Older versions omit `silent_ms`, the time since the last heartbeat. Without it, the outage is measured from when a
-  // node detected the leader's loss, up to one election timeout after it happened, so the duration is a lower bound.
+  // Nodes of 0.2 and earlier omit `silent_ms`, the time since the last heartbeat. Without it, the outage is measured
+  // from when a node detected the leader's loss, up to one election timeout late, so the duration is a lower bound.
   const isExact = losses.every((one) => 'silent_ms' in one);
   const isKnown =
     event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.reconnectMs);

@@ -115,7 +115,7 @@ export interface LoadBucket {
   readonly revision: number;
   /** Omits operation kinds with no requests in this second. */
   readonly operations: readonly OperationLoad[];
-  /** Number of keys that the node set or deleted as the leader. Older versions do not report it. */
+  /** Number of keys that the node set or deleted as the leader. Nodes of 0.3 and earlier do not report it. */
   readonly keysWritten?: number | undefined;
   readonly loopDelayUs: number;
 }

@@ -170,6 +170,7 @@ async function explainAccess(run: Run, user: string, action: string, object = ''
   const verdict = isPartial
     ? formatPartialVerdict(query)
     : formatVerdict(query, allowed ? 'may' : 'may not');
+  // Nodes of 0.2 and earlier report no origins or grant command, because all their rules come from the file.
   const origins = rules.map((_, index) => response.origins[index] ?? 'file');
   // When piped, rules from the policy file are printed verbatim, without their origin.
   const rule = rules.map((line, index) =>
@@ -225,6 +226,7 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
     const note = formatPartialVerdict({ user: partial.join(', '), action, object });
     await printNote(run, note, 'add -o table to see which keys');
   }
+  // Nodes of 0.3 and earlier do not evaluate the object as a prefix.
   if (/[/*]$/.test(object) && !response.isPrefix)
     await printWarning(
       run,

@@ -96,6 +96,7 @@ async function planSync(
     return client.access.setPolicy(request, { ...call, at: step.at });
   });
   throwFailure(outcomes);
+  // Nodes of release 0.1 ignore the model.
   const old = successesOf(outcomes).find(
     ({ answer }, index) => steps[index]?.wanted.model !== undefined && !answer.modelTaken,
   );

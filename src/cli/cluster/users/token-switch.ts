@@ -77,7 +77,7 @@ async function switchTokens(
     access.whoAmI({ ...call, deadline: Date.now() + limits.responseTimeoutMs }),
   );
   const overridden = successesOf(outcomes)
-    // An older node doesn't report the setting, but accepts tokens only because of it.
+    // A node of release 0.3 doesn't report the setting, but accepts tokens only because of it.
     .filter(({ answer }) => answer.hasClientAuth ?? answer.takesTokens)
     .flatMap(({ id, answer }) => (answer.takesTokens === enabled ? [] : id));
   const names = overridden.join(', ');

@@ -121,6 +121,7 @@ async function findTruncations(
   const [cutKey] = cutKeys;
   if (completeFrom === 1 && cutKey === undefined) return [];
   const note = `changes before revision ${completeFrom} have been compacted`;
+  // Servers of 0.2 and earlier have no retention rules.
   const rules = await orFailure(client.retention.list(call), ['UNIMPLEMENTED']);
   if (rules instanceof MokvError) return [{ note, hint: undefined }];
   const ruleOf = (key: string) => rules.findLast(({ prefix }) => key.startsWith(prefix));

@@ -127,9 +127,9 @@ async function executeSteps(
 }
 
 /**
- * Returns the cluster's limit on keys per transaction. Older clusters have a lower limit, which is detected by sending
- * a compare-only transaction that just exceeds it. A status request is not used, because the user may have permissions
- * only on the keys.
+ * Returns the cluster's limit on keys per transaction. Clusters of 0.2 and earlier have a lower limit, which is
+ * detected by sending a compare-only transaction that just exceeds it. A status request is not used, because the user
+ * may have permissions only on the keys.
  */
 async function probeKeysMax(run: Run, changes: Changes): Promise<number> {
   if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;

@@ -77,8 +77,8 @@ export function isConfigFileName(path: string): boolean {
 }
 
 /**
- * Detects YAML content in a file named *.toml or *.properties. This is for backward compatibility: mokv 0.3.0 and
- * earlier parsed these files as YAML. A flat `a: b` line is also valid .properties syntax, so it does not identify a
+ * Detects YAML content in a file named *.toml or *.properties. This is for backward compatibility: 0.3 and earlier
+ * parsed these files as YAML. A flat `a: b` line is also valid .properties syntax, so it does not identify a
  * .properties file as YAML.
  */
 function looksLikeYaml(format: 'toml' | 'properties', head: string): boolean {

@@ -76,7 +76,7 @@ async function elect(
 }
 
 /**
- * Separates the value from the program after `--`. For backward compatibility, a single word after `--` is the value,
+ * Separates the value from the program after `--`. As in 0.3 and earlier, a single word after `--` is the value,
  * which may start with a dash.
  */
 async function parseCandidate(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {

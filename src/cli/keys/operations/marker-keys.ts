@@ -19,8 +19,8 @@ import { quoted } from '../../../shared/text/quoted.ts';
 type Marker = Extract<AnyOperation, { readonly type: 'set' }> & { readonly ifEmpty: true };
 
 /**
- * Error codes that cause a write to be retried without the `ifEmpty` option. The first two come from older clusters
- * that don't support the option. ALREADY_EXISTS can mean that an earlier attempt sent the same request ID without
+ * Error codes that cause a write to be retried without the `ifEmpty` option. The first two come from 0.3 and earlier,
+ * which don't support the option. ALREADY_EXISTS can mean that an earlier attempt sent the same request ID without
  * `ifEmpty`.
  */
 const unsupportedCodes = ['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'ALREADY_EXISTS'] as const;
@@ -69,7 +69,7 @@ export async function setMarker(
 }
 
 /**
- * Emulates `ifEmpty` on older clusters with up to two conditional writes: first "if the key is absent", then "if its
+ * Emulates `ifEmpty` on 0.3 and earlier with up to two conditional writes: first "if the key is absent", then "if its
  * value is empty". Can't be used with a request ID, which identifies a single write.
  */
 async function setWithOlderConditions(
@@ -107,8 +107,8 @@ export function txnWithMarkers(
 }
 
 /**
- * Sends the write with the `ifEmpty` condition, which prevents it from overwriting non-empty values. Cluster versions
- * before 10 don't support the condition, so the fallback reads the keys first and then writes, which is not atomic.
+ * Sends the write with the `ifEmpty` condition, which prevents it from overwriting non-empty values. Clusters of
+ * 0.3 and earlier don't support the condition, so the fallback reads the keys and then writes, which is not atomic.
  */
 async function writeMarkers<Result>(
   client: KvClient,

@@ -20,8 +20,8 @@ export interface Warning {
 export interface Destination {
   readonly revision: number;
   /**
-   * Timestamp of the revision, or of a neighboring revision (see `relation`). Undefined for changes written by older
-   * mokv releases.
+   * Timestamp of the revision, or of a neighboring revision (see `relation`). Undefined for changes written by
+   * 0.2 and earlier.
    */
   readonly timeMs: number | undefined;
   readonly relation: 'at' | 'before' | 'after';

@@ -118,8 +118,8 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
 }
 
 /**
- * Guesses whether two revisions without a changeset ID were written by the same command. Older mokv releases and etcd
- * clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
+ * Guesses whether two revisions without a changeset ID were written by the same command. Clients of 0.3 and earlier and
+ * etcd clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
  */
 function isLikelyContinuation(
   { author: earlier, changes }: Revision,

@@ -77,6 +77,7 @@ function rejectUnsuitable({
   readonly failure: MokvError;
 }): void {
   const byHand = 'to copy the files to the nodes yourself, pass --offline';
+  // Nodes of 0.3 and earlier cannot rotate the CA themselves.
   if (failure.code === 'UNIMPLEMENTED')
     throw wrapError(failure, {
       message: `${id} runs an older version of mokv`,

@@ -79,6 +79,7 @@ export function pendingReason(
   goal: RotationTarget,
 ): string | null {
   const { tlsFiles, revocations } = status;
+  // Nodes of release 0.1 do not report their TLS files.
   if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
   const refusal = rejectedTlsFiles(status)[0]?.reason ?? revocations?.refusal;
   if (refusal) return `refuses its files: ${refusal}`;

@@ -68,7 +68,7 @@ function* runtimeFindings(facts: HealthContext): Findings {
 
 /**
  * Reports nodes configured with different election timeouts. This is only a notice, because nodes adopt the longest
- * configured timeout (unless they run an older release).
+ * configured timeout (except in 0.2 and earlier).
  */
 function* timeoutFindings(facts: HealthContext): Findings {
   const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
@@ -107,7 +107,7 @@ function* auditFindings(facts: HealthContext): Findings {
 }
 
 /**
- * The highest cluster version that each older release supports, since those releases do not report it. Release 0.2.0
+ * The highest cluster version that each release supports, since 0.3 and earlier do not report it. Release 0.2
  * identifies itself as 0.1.0.
  */
 const clusterVersionMaxByRelease: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
@@ -119,7 +119,7 @@ const clusterVersionMaxByRelease: Readonly<Record<string, number>> = { '0.1.0': 
 export function* clusterVersionFindings({ status, nodes }: HealthContext): Findings {
   const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
     const max = clusterVersionMax ?? clusterVersionMaxByRelease[version] ?? status.clusterVersion;
-    // 0 means that the node's release predates cluster versions.
+    // 0 means release 0.1, which predates cluster versions.
     return clusterVersion === 0 || max < status.clusterVersion ? id : [];
   });
   if (status.clusterVersion === 0 || subjects.length === 0) return;

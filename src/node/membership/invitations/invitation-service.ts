@@ -193,7 +193,7 @@ export class InvitationService {
 
   #checkRotation(rotation: ClusterRotation | undefined, { certificate }: LoadedAuthority): void {
     const { step, oldFingerprint } = rotation ?? {};
-    // An older node would ignore the rotation's files.
+    // A node of release 0.4 would ignore the rotation's files.
     if (isRotating(step) && this.#writer.clusterVersion < clusterVersions.sharedState)
       throw rotatingError('until every member runs this version of mokv');
     // The new node would get only the key that is about to be dropped.

@@ -45,7 +45,7 @@ function nextState(state: RaftState, leadership: Leadership, server: Server): Se
     return othersCanCommit(state, leadership, server) ? demoted : undefined;
   }
   // Recording a first ID only narrows what counts, so it is safe for a voter. Wait until the peer has stored the
-  // version entry: until then, an older release can open its directory and may drop the ID.
+  // version entry: until then, 0.4 and earlier can open its directory and may drop the ID.
   const isFinal = !peer || (peer.acceptsHeartbeats && peer.matchIndex >= leadership.versionIndex);
   return server.directoryId === undefined && isFinal ? { ...server, directoryId } : undefined;
 }

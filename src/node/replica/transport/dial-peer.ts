@@ -97,7 +97,7 @@ async function dialPlain(
 
 /**
  * Opens a connection for forwarded client calls, separate from Raft so that large values do not delay heartbeats.
- * Returns undefined if the peer's version does not support forwarding.
+ * Returns undefined if the peer does not support forwarding (release 0.1).
  */
 export async function dialForCalls(
   peer: Peer,

@@ -43,8 +43,8 @@ export interface TransportSecurity {
 export const mokvProtocol = 'mokv-raft';
 
 /**
- * The ALPN name for connections that carry forwarded client calls. Older versions select `mokvProtocol` when both are
- * offered.
+ * The ALPN name for connections that carry forwarded client calls. Nodes of release 0.1 select `mokvProtocol` when both
+ * are offered.
  */
 export const callsProtocol = 'mokv-call';
 

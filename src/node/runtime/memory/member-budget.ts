@@ -15,7 +15,7 @@ const limits = {
    */
   restoreOvershoot: 1.3,
   /**
-   * The memory that mokv 0.3.0 allowed for the store and a staged restore together, as a multiple of the memory not
+   * The memory that release 0.3 allowed for the store and a staged restore together, as a multiple of the memory not
    * reserved for clients (0.5 for the store plus 0.625 for the restore). `withRestoreBytes` is never set below that
    * allowance, even though the allowance exceeds the memory pool on nodes with more than about 20 GiB of memory.
    */
@@ -40,7 +40,7 @@ export interface MemberBudget {
   /** The space available to the store with no clients connected. Used while the member is down. */
   readonly max: StoreSpace;
   /**
-   * Whether the member runs mokv 0.3.0. If so, its budget is checked against that version's store size estimate
+   * Whether the member runs release 0.3. If so, its budget is checked against that version's store size estimate
    * (`legacyBytes`).
    */
   readonly isLegacy: boolean;

@@ -243,7 +243,7 @@ function fittingBytes({ bytes, footprint }: StoreSize, budget: MemberBudget): nu
 }
 
 /**
- * Whether a restore would fit in the member's memory if the store were empty. For a member running mokv 0.3.0, applies
+ * Whether a restore would fit in the member's memory if the store were empty. For a member running release 0.3, applies
  * the size check from that version.
  */
 function fitsAlone(staged: StoreSize, budget: MemberBudget): boolean {

@@ -146,7 +146,7 @@ export class ManagedNode {
     return managed && withConfigurationFile(managedFileIn(managed.directory), () => work(managed));
   }
 
-  /** Only warns, because earlier releases started with such a key. */
+  /** Only warns, because 0.4 and earlier started with such a key. */
   async #checkCaKey({ directory }: ManagedConfig): Promise<void> {
     const error = await findOpenPermissions(join(directory, 'ca-key.pem'));
     const warning = error ? `${error.message}; ${error.hint}` : '';

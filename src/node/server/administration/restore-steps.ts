@@ -31,7 +31,7 @@ export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreSte
     const options = { identity, clientRetries };
     const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
     const { revision } = await step.catch((error: unknown) => {
-      // A 0.2.0 leader does not support forwarded restore steps.
+      // A leader of release 0.2 does not support forwarded restore steps.
       const isOld = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
       throw isOld ? notLeaderError(node.leader) : error;
     });

@@ -75,7 +75,7 @@ export class Member {
     return this.#relayedRevision > this.#context.node.revision;
   }
 
-  /** Ensures that `isReady` is true. Rejects if there is no leader or a member runs an older mokv version. */
+  /** Ensures that `isReady` is true. Rejects if there is no leader or a member runs release 0.1. */
   async ready({ identity }: ServedCall): Promise<void> {
     const { node, leaderCalls, store } = this.#context;
     if (!this.isReady) await store.reads.barrier();

@@ -19,7 +19,7 @@ const limits = {
   hugeCopiesMax: 2,
   /**
    * A response up to this fraction of the node's memory may exceed the memory pool's limit, so that requests that
-   * succeeded in mokv 0.3.0 still succeed.
+   * succeeded in 0.3 and earlier still succeed.
    */
   overdraftShare: 1 / 5,
 } as const;
