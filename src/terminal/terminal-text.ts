@@ -46,16 +46,6 @@ export function shortenMiddle(text: string, width: number, charset: Charset): st
   return head + tail;
 }
 
-/** Returns the longest common prefix, without splitting a character. */
-export function commonPrefix([first = '', ...others]: readonly string[]): string {
-  let start = '';
-  for (const character of first) {
-    if (!others.every((other) => other.startsWith(character, start.length))) break;
-    start += character;
-  }
-  return start;
-}
-
 /** Truncates or pads text to exactly `width` cells. */
 export function padTo(
   text: string,

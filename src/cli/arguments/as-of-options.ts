@@ -1,11 +1,7 @@
 import { InvalidArgumentError } from 'commander';
-import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
+import type { RevisionOrTime } from '../../client/keys/read-keys.ts';
 import { type PastTime, tryParsePastTime } from '../../shared/time/past-time.ts';
 import { flag, parseWholeNumber } from './flags.ts';
-
-/** A revision or a time. */
-export type RevisionOrTime = number | PastTime;
 
 const timeExamples = "10m, 14:30 or '2026-01-31 14:30'";
 
@@ -54,16 +50,4 @@ function parseExactTime(text: string, what: string): PastTime {
     throw new InvalidArgumentError('The time must not be in the future.');
   }
   return time;
-}
-
-/** Returns the options for reading a range at a past revision or time. */
-export async function readAsOf(
-  client: KvClient,
-  range: KeyRange,
-  past: RevisionOrTime | undefined,
-  read: ReadOptions,
-): Promise<ReadOptions> {
-  if (past === undefined) return read;
-  const revision = typeof past === 'number' ? past : await client.revisionAt(range, past, read);
-  return { ...read, revision, kept: true };
 }

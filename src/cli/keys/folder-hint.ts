@@ -2,11 +2,11 @@ import { hasKey } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { samplesMax } from '../../shared/keys/key-samples.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { isJson } from '../output/output.ts';
-import { samplesMax } from './key-selection.ts';
 import { keyToPaste } from './key-to-paste.ts';
 import { slashHint } from './slash-hint.ts';
 

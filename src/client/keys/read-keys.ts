@@ -77,3 +77,18 @@ export async function peek(client: KvClient, range: KeyRange, read: MatchOptions
 export async function hasKey(client: KvClient, range: KeyRange, read: MatchOptions) {
   return (await peek(client, range, read)).first !== undefined;
 }
+
+/** A revision or a time. */
+export type RevisionOrTime = number | PastTime;
+
+/** Returns the options for reading a range at a past revision or time. */
+export async function readAsOf(
+  client: KvClient,
+  range: KeyRange,
+  past: RevisionOrTime | undefined,
+  read: ReadOptions,
+): Promise<ReadOptions> {
+  if (past === undefined) return read;
+  const revision = typeof past === 'number' ? past : await client.revisionAt(range, past, read);
+  return { ...read, revision, kept: true };
+}

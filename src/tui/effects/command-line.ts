@@ -1,7 +1,7 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
+import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { commonPrefix } from '../../terminal/terminal-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
 import {
   screenCommandActions,

@@ -1,8 +1,8 @@
+import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { Line, Span, Tone } from '../../terminal/styled-text.ts';
 import {
   type Charset,
   clip,
-  commonPrefix,
   padTo,
   printable,
   shortenMiddle,

@@ -1,3 +1,4 @@
+import type { KeyChange } from '../../../client/keys/key-changes.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { plain, textOf } from '../../../terminal/styled-text.ts';
 import { type LocalRun, withOptions } from '../../command-context.ts';
@@ -7,7 +8,7 @@ import { renderValue } from '../../output/value-output.ts';
 import type { PlannedChange } from '../files/plan.ts';
 import { printPlan } from '../files/plan-output.ts';
 import { isHumanOutput, type RecordOptions, RecordPrinter } from '../record-printer.ts';
-import { type KeyChange, toChangeRecord } from './change-output.ts';
+import { toChangeRecord } from './change-output.ts';
 
 export interface ChangeOptions extends RecordOptions {
   readonly diff?: boolean | undefined;

@@ -1,3 +1,5 @@
+import { extractChanges, type KeyChange } from '../../../client/keys/key-changes.ts';
+import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
 import { peek } from '../../../client/keys/read-keys.ts';
 import type {
   CallOptions,
@@ -8,8 +10,6 @@ import type {
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
-import { extractChanges, type KeyChange } from './change-output.ts';
 
 const limits = {
   /** Number of revisions read in the first step of the backward scan for `history --limit`. */

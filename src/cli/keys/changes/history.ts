@@ -4,6 +4,7 @@ import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { parsePeriodStart } from '../../arguments/as-of-options.ts';
@@ -16,7 +17,6 @@ import { folderHint } from '../folder-hint.ts';
 import {
   createKeyFilter,
   describeSelection,
-  formatKeySamples,
   parseKeySelection,
   patternHint,
   selectionFlags,

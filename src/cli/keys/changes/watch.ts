@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { extractChanges, type KeyChange } from '../../../client/keys/key-changes.ts';
 import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
@@ -26,7 +27,6 @@ import {
 } from '../key-selection.ts';
 import { recordFlags, recordFormats } from '../record-printer.ts';
 import { unsafeArgumentReason } from '../skipped-keys.ts';
-import { extractChanges, type KeyChange } from './change-output.ts';
 import { ChangePrinter } from './change-printer.ts';
 import { IdleTimeout } from './idle-timeout.ts';
 

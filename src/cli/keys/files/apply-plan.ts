@@ -2,6 +2,7 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure, wrapError } from '../../../shared/failures.ts';
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags } from '../../arguments/confirm.ts';
@@ -12,7 +13,6 @@ import type { Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
-import { formatKeySamples } from '../key-selection.ts';
 import {
   buildTransaction,
   type Plan,

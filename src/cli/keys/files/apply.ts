@@ -1,9 +1,9 @@
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { formatKeySamples } from '../key-selection.ts';
 import { applyFlags, applyPlan } from './apply-plan.ts';
 import { buildPlan, checkPrune, planFlags, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';

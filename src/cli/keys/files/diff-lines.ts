@@ -1,3 +1,5 @@
+import { commonPrefixLength } from '../../../shared/text/common-prefix.ts';
+
 /**
  * Returns the differing lines of two texts, prefixed with `-` or `+`. Trims the common prefix and suffix, then finds
  * the longest common subsequence (LCS) of the rest.
@@ -66,11 +68,4 @@ function removed(line: string): string {
 
 function added(line: string): string {
   return `+${line}`;
-}
-
-/** Returns the length of the common prefix of `a` and `b`. */
-export function commonPrefixLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length += 1;
-  return length;
 }

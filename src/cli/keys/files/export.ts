@@ -1,3 +1,4 @@
+import { readAsOf } from '../../../client/keys/read-keys.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode } from '../../../shared/failures.ts';
@@ -5,7 +6,7 @@ import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { keepNamesHint } from '../../../shared/keys/variable-names.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
-import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
+import { asOfFlags } from '../../arguments/as-of-options.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';

@@ -1,9 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { checkKey, checkValueSize } from '../../../shared/keys/check-key.ts';
+import { formatKeyCount, KeyTally } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { isExportedTyped, toYamlPath } from '../../../shared/keys/yaml-mapping.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { formatKeyCount, KeyTally } from '../key-selection.ts';
 
 /** Ways in which `export -o yaml` output can differ from the applied file. */
 const losses = {

@@ -2,7 +2,7 @@ import type { CallOptions, RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import { commonPrefixLength } from './diff-lines.ts';
+import { commonPrefix } from '../../../shared/text/common-prefix.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';
 
@@ -34,12 +34,6 @@ export async function findFormerLists(
   for (const list of found)
     if (inferLists(await readKeys(client, list, call), list).has(list)) lists.push(list);
   return lists;
-}
-
-function commonPrefix(keys: readonly string[]): string {
-  const sorted = keys.toSorted();
-  const [first = '', last = ''] = [sorted[0], sorted.at(-1)];
-  return first.slice(0, commonPrefixLength(first, last)).replace(/\p{Surrogate}$/u, '');
 }
 
 /** Lists the keys under a prefix. Returns none if permission is denied or the server doesn't support range reads. */

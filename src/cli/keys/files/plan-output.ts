@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { commonPrefixLength } from '../../../shared/text/common-prefix.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
@@ -6,7 +7,7 @@ import type { LocalRun } from '../../command-context.ts';
 import { colorLevel, loadChalk } from '../../output/color.ts';
 import { isJson, printResult, writeRaw } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import { commonPrefixLength, diffLines } from './diff-lines.ts';
+import { diffLines } from './diff-lines.ts';
 import type { Plan, PlannedChange } from './plan.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;

@@ -5,9 +5,9 @@ import { MokvError } from '../../../shared/errors.ts';
 import { malformedInputError } from '../../../shared/failures.ts';
 import { parseJsonRecord } from '../../../shared/formats/json.ts';
 import { checkKey, checkValueSize } from '../../../shared/keys/check-key.ts';
+import { KeyTally } from '../../../shared/keys/key-samples.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { JsonRecord } from '../../arguments/json-records.ts';
-import { KeyTally } from '../key-selection.ts';
 import type { ExportFormat } from './file-format.ts';
 
 const limits = {

@@ -1,7 +1,7 @@
 import type { Item } from '../../../client/kv-api.ts';
+import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { formatKeyCount } from '../key-selection.ts';
 
 /** Returns true if a prefix has no trailing separator such as `/` or `:`, so `app` would also match `apple`. */
 export function endsMidSegment(prefix: string): boolean {

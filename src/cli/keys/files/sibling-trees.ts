@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { formatKeyCount } from '../key-selection.ts';
 import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { endsMidSegment } from './read-tree.ts';
 

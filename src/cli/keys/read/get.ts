@@ -1,11 +1,11 @@
-import { readKeys, readKeysAt } from '../../../client/keys/read-keys.ts';
+import { readAsOf, readKeys, readKeysAt } from '../../../client/keys/read-keys.ts';
 import type { ItemRead, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
-import { asOfFlags, readAsOf } from '../../arguments/as-of-options.ts';
+import { asOfFlags } from '../../arguments/as-of-options.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';

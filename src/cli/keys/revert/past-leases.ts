@@ -1,5 +1,5 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
-import { formatKeySamples } from '../key-selection.ts';
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { isInHistory } from './past-items.ts';
 import type { Warning } from './reversal.ts';
 import { type RevertStep, skipReason } from './revert-plan.ts';

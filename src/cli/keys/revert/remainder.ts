@@ -1,13 +1,13 @@
+import type { KeyChange } from '../../../client/keys/key-changes.ts';
 import { singleKeyRange, underPrefix } from '../../../client/keys/key-range.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode } from '../../../shared/failures.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
+import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import type { KeyChange } from '../changes/change-output.ts';
-import { commonPrefixLength } from '../files/diff-lines.ts';
+import { commonPrefix } from '../../../shared/text/common-prefix.ts';
 import type { Plan } from '../files/plan.ts';
 import { readItems } from '../files/read-items.ts';
-import { formatKeyCount } from '../key-selection.ts';
 import { isInScope, type Reversal, type Scope, suggestCommand, type Warning } from './reversal.ts';
 import { haveSameValue, isPermanent } from './revert-plan.ts';
 import { actionIdOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
@@ -206,10 +206,9 @@ function deletedKeys({ changes }: Plan): Set<string> {
  * be able to revert a wider prefix.
  */
 function narrowestScope(changes: readonly KeyChange[]): Scope {
-  const keys = changes.map(({ key }) => key).sort();
-  const [first = '', last = ''] = [keys[0], keys.at(-1)];
-  if (first === last) return { key: first, range: singleKeyRange(first) };
-  const tree = /^.*[/:._-]/s.exec(first.slice(0, commonPrefixLength(first, last)))?.[0];
+  const common = commonPrefix(changes.map(({ key }) => key));
+  if (changes.length === 1) return { key: common, range: singleKeyRange(common) };
+  const tree = /^.*[/:._-]/s.exec(common)?.[0];
   return { range: underPrefix(tree ?? 'PREFIX') };
 }
 

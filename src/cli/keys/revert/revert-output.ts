@@ -1,8 +1,8 @@
+import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
-import type { RevisionOrTime } from '../../arguments/as-of-options.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { formatStderrMessage, printNote, printWarning, write } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';

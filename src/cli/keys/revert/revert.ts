@@ -3,6 +3,7 @@ import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
@@ -13,7 +14,7 @@ import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-trees.ts';
 import { folderHint } from '../folder-hint.ts';
-import { formatKeySamples, parsePrefixSelection } from '../key-selection.ts';
+import { parsePrefixSelection } from '../key-selection.ts';
 import { checkRemainder } from './remainder.ts';
 import { describeScope, type Reversal, type Scope, suggestCommand } from './reversal.ts';
 import {

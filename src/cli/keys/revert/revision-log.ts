@@ -1,3 +1,4 @@
+import { extractChanges, type KeyChange } from '../../../client/keys/key-changes.ts';
 import type {
   Author,
   CallOptions,
@@ -6,7 +7,6 @@ import type {
   LeasedSpans,
 } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { extractChanges, type KeyChange } from '../changes/change-output.ts';
 
 export interface Cluster {
   readonly client: KvClient;

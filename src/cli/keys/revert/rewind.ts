@@ -1,6 +1,6 @@
+import { type RevisionOrTime, readAsOf } from '../../../client/keys/read-keys.ts';
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { type RevisionOrTime, readAsOf } from '../../arguments/as-of-options.ts';
 import { readRangeItems } from './past-items.ts';
 import { accountForLeases } from './past-leases.ts';
 import { type Destination, describeScope, type Reversal, type Scope } from './reversal.ts';

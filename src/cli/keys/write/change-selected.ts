@@ -2,6 +2,7 @@ import type { MatchOptions, Operation, OperationResult } from '../../../client/k
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
+import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -10,7 +11,7 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 import { createProgress } from '../../output/progress.ts';
 import { inChangeset } from '../changeset.ts';
-import { describeSelection, formatKeySamples, type Selection } from '../key-selection.ts';
+import { describeSelection, type Selection } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 
 interface Change {

@@ -3,6 +3,7 @@ import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
+import { formatKeySamples, samplesMax } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -13,11 +14,9 @@ import { printNote, printWarning } from '../../output/output.ts';
 import { resolveTree } from '../files/compare-trees.ts';
 import {
   emptySelectionError,
-  formatKeySamples,
   matchFlags,
   parsePrefixSelection,
   type Selection,
-  samplesMax,
 } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { slashHint } from '../slash-hint.ts';

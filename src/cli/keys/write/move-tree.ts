@@ -3,6 +3,7 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
+import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
@@ -25,7 +26,6 @@ import { countChanges } from '../files/plan-output.ts';
 import { readAllItems } from '../files/read-items.ts';
 import { filterExpiring, warnAboutKeys, withoutLeased } from '../files/read-tree.ts';
 import { mixedItemsError, replaceListsFlag } from '../files/stored-lists.ts';
-import { formatKeyCount } from '../key-selection.ts';
 import { expiredKeyError } from './move-key.ts';
 
 export const renameFlags = [

@@ -1,3 +1,4 @@
+import { commonPrefixLength } from '../../../shared/text/common-prefix.ts';
 import { intersection } from '../../kv/key-range.ts';
 import { type Policy, rangeOfRule } from './policy.ts';
 import { type Action, clusterActions, type KeyAction, type Rule } from './policy-file.ts';
@@ -170,12 +171,6 @@ function nearestLine(rules: readonly Rule[], { action, object }: AccessQuery): s
     2 * commonPrefixLength(rule.object, object) + (rule.action === action ? 1 : 0);
   const [nearest] = rules.toSorted((a, b) => closeness(b) - closeness(a));
   return nearest === undefined ? undefined : formatRule(nearest);
-}
-
-function commonPrefixLength(a: string, b: string): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length += 1;
-  return length;
 }
 
 export function formatRule({ subject, object, action, effect }: Rule): string {
