@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readJsonRecords, splitJsonRecords } from './json-records.ts';
@@ -29,9 +28,8 @@ it('reads a line beyond the usual length limit and counts it as one line', async
   const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
     bytes.subarray(at * size, (at + 1) * size),
   );
-  const context = { stdin: Readable.from(chunks), signal: new AbortController().signal };
   const found: [number, boolean][] = [];
-  for await (const { number, text } of readJsonRecords(context, '-'))
+  for await (const { number, text } of readJsonRecords({ name: 'stdin', chunks }))
     found.push([number, text === record]);
   expect(found).toEqual([...Array(33).fill([1, true]), [2, false]]);
 });

@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
+import { type Input, type InputLine, readLineBatches } from '../../shared/files/input.ts';
 import { JsonScanner } from '../../shared/formats/json-scanner.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
-import { type InputContext, type InputLine, readLineBatches } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
 
@@ -17,12 +17,9 @@ export interface JsonRecord extends InputLine {
  * in an array. Only one object is buffered at a time, so the file size is unlimited. Any other text is yielded
  * unchanged for the parser to reject.
  */
-export async function* readJsonRecords(
-  context: InputContext,
-  file: string,
-): AsyncGenerator<JsonRecord, void, void> {
+export async function* readJsonRecords(input: Input): AsyncGenerator<JsonRecord, void, void> {
   const splitter = new RecordSplitter();
-  for await (const pieces of readLineBatches(context, file, { isInPieces: true })) {
+  for await (const pieces of readLineBatches(input, { isInPieces: true })) {
     for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
   }
   splitter.finish();

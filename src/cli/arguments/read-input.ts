@@ -3,36 +3,28 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { TextDecoder } from 'node:util';
 import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
-import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
 import {
-  decodeLines,
-  decodeText,
-  detectEncoding,
-  rejectEtcdDatabase,
-  withLineFeeds,
-} from '../../shared/formats/text.ts';
+  documentCharsMax,
+  type Input,
+  type InputLine,
+  readLineBatches,
+  readText,
+} from '../../shared/files/input.ts';
+import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
+import { decodeText } from '../../shared/formats/text.ts';
 import { checkText } from '../../shared/keys/check-key.ts';
 import { limits as storeLimits } from '../../shared/keys/size-limits.ts';
 import type { CommandContext } from '../command-context.ts';
 
 const limits = {
-  /** Maximum length of a document that is parsed in one piece. */
-  documentCharsMax: 32 * 1024 * 1024,
   /** Enough bytes to detect a file's format. */
   headBytes: 64,
 } as const;
 
 export type InputContext = Pick<CommandContext, 'stdin' | 'signal'>;
-
-export interface InputLine {
-  /** The 1-based line number. */
-  readonly number: number;
-  readonly text: string;
-}
 
 /**
  * Reads lines from a file, or from stdin if the file is `-` or undefined. Skips blank lines and comments. A bare CR
@@ -47,7 +39,7 @@ export async function* readLines(
   let parts = 0;
   let quote: string | undefined;
   let text = '';
-  for await (const lines of readLineBatches(context, file)) {
+  for await (const lines of readLineBatches(openInput(context, file))) {
     for (const line of lines) {
       text += line;
       parts += 1;
@@ -65,87 +57,39 @@ export async function* readLines(
 
 /** Limits the size of a batch or script command that spans several lines because of an open quote or a backslash. */
 export function checkMultilineCommand(chars: number, lines: number): void {
-  if (chars <= limits.documentCharsMax && lines <= storeLimits.recordPartsMax) return;
+  if (chars <= documentCharsMax && lines <= storeLimits.recordPartsMax) return;
   throw new MokvError(
     'USAGE',
-    `unterminated quote: the command exceeds ${limits.documentCharsMax} characters or ${storeLimits.recordPartsMax} lines`,
+    `unterminated quote: the command exceeds ${documentCharsMax} characters or ${storeLimits.recordPartsMax} lines`,
   );
 }
 
-/** Decodes a file or stdin and yields the complete lines in each chunk, including line terminators. */
-export function readLineBatches(
-  context: InputContext,
-  file: string | undefined,
-  how: { readonly isInPieces?: boolean } = {},
-): AsyncIterable<readonly string[]> {
-  return decodeLines(streamBytes(context, file), { name: nameOf(file), code: 'USAGE', ...how });
-}
-
 /** Reads a whole file, or stdin if the file is `-` or undefined. */
-export async function readDocument(
+export function readDocument(
   context: InputContext,
   file: string | undefined,
   { isVerbatim } = { isVerbatim: true },
 ): Promise<string> {
-  return decodeDocument(await readChunks(context, file, limits.documentCharsMax), file, isVerbatim);
-}
-
-/** Reads a whole file or stdin without splitting it into lines, so that input beyond `charsMax` fails quickly. */
-export async function readChunks(
-  context: InputContext,
-  file: string | undefined,
-  charsMax: number,
-): Promise<Uint8Array[]> {
-  const chunks: Uint8Array[] = [];
-  let decoder: TextDecoder | undefined;
-  let chars = 0;
-  for await (const chunk of streamBytes(context, file)) {
-    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
-    if (decoder === undefined) rejectEtcdDatabase(bytes, { name: nameOf(file), code: 'USAGE' });
-    decoder ??= new TextDecoder(detectEncoding(bytes));
-    chars += decoder.decode(bytes, { stream: true }).length;
-    if (chars > charsMax)
-      throw new MokvError('USAGE', `${nameOf(file)} is longer than ${charsMax} characters`);
-    chunks.push(bytes);
-  }
-  return chunks;
-}
-
-export async function decodeDocument(
-  chunks: readonly Uint8Array[],
-  file: string | undefined,
-  isVerbatim = true,
-): Promise<string> {
-  let text = '';
-  for await (const lines of decodeLines(chunks, {
-    name: nameOf(file),
-    code: 'USAGE',
-    isVerbatim,
-  })) {
-    text += lines.join('');
-  }
-  return withLineFeeds(text);
-}
-
-function nameOf(file: string | undefined): string {
-  return file === undefined || file === '-' ? 'stdin' : file;
+  return readText(openInput(context, file), isVerbatim);
 }
 
 function isContent(line: string): boolean {
   return !/^\s*(#|$)/.test(line);
 }
 
-async function* streamBytes(
-  context: InputContext,
-  file: string | undefined,
-): AsyncGenerator<string | Uint8Array, void, void> {
-  const stream =
-    file === undefined || file === '-' ? stdinOf(context, file) : createReadStream(file);
-  try {
-    yield* streamChunks(stream, context.signal);
-  } catch (error) {
-    throw toFileError(error, 'read', nameOf(file));
+/** Returns a file, or stdin if the file is `-` or undefined. Nothing is opened until the input is read. */
+export function openInput(context: InputContext, file: string | undefined): Input {
+  const path = file === '-' ? undefined : file;
+  const name = path ?? 'stdin';
+  async function* chunks() {
+    const stream = path === undefined ? stdinOf(context, file) : createReadStream(path);
+    try {
+      yield* streamChunks(stream, context.signal);
+    } catch (error) {
+      throw toFileError(error, 'read', name);
+    }
   }
+  return { name, path, chunks: chunks() };
 }
 
 /** Yields the chunks of a stream. Throws CANCELLED when the command is interrupted. */

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
+import type { Condition, RequestId } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseCounter } from '../../shared/keys/counter.ts';
 import { splitRequestId } from '../../shared/keys/request-id.ts';
@@ -32,11 +32,6 @@ export const ifRevFlag = flag(
 
 export function revisionCondition(revision: number | undefined): Condition | undefined {
   return revision === undefined ? undefined : { type: 'revision', revision };
-}
-
-/** Returns a comparison that succeeds if the key was last modified at `revision`. 0 means the key is absent. */
-export function isAtRevision(key: string, revision: number): Compare {
-  return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
 
 /** Returns "OK rev 48213", or "OK" for a Go mökv server, which has no revisions. */

@@ -5,9 +5,9 @@ import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { applyFlags, applyPlan } from './apply-plan.ts';
-import { buildPlan, checkPrune, planFlags, planHelp } from './file-plan.ts';
 import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
+import { checkPrune, planFlags, planHelp, planPath } from './plan-path.ts';
 
 const flags = [...planFlags('delete keys under --prefix that are not in the file'), ...applyFlags];
 
@@ -33,7 +33,7 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   const { options } = run;
   checkPrune(options);
   if (options.prune && !options.dryRun) requireConfirmable(run, '--prune');
-  const plan = await buildPlan(run, path);
+  const plan = await planPath(run, path);
   if (plan.blockingError) throw plan.blockingError;
   for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
   // --prune always requires confirmation. --replace-lists prompts only on a terminal: it deletes only items of lists

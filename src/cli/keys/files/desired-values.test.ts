@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
-import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import { readDesired } from './desired-values.ts';
 import type { FileOptions } from './file-format.ts';
 
@@ -12,7 +11,7 @@ async function read(
   stdin: string | Buffer,
   options: FileOptions = {},
 ): Promise<Record<string, string>> {
-  const { values } = await readDesired(commandContext([], { stdin }), '-', options);
+  const { values } = await readDesired({ name: 'stdin', chunks: [stdin] }, options);
   return Object.fromEntries([...values].map(([key, value]) => [key, String(value)]));
 }
 
@@ -70,7 +69,8 @@ it.each([
   const directory = await mkdtemp(join(tmpdir(), 'mokv-format-'));
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, name), text);
-  const { values } = await readDesired(commandContext([]), join(directory, name), {});
+  const path = join(directory, name);
+  const { values } = await readDesired({ name, path, chunks: [text] }, {});
   expect(Object.fromEntries([...values].map(([key, value]) => [key, `${value}`]))).toEqual(
     expected,
   );
@@ -129,7 +129,7 @@ it.each(['yaml', 'toml', 'properties', 'mokv'] as const)(
   async (format) => {
     const lines = Buffer.alloc(1024 * 1024, '\n');
     const stdin: Readable = new Readable({ read: () => stdin.push(lines) });
-    await expect(readDesired({ ...commandContext([]), stdin }, '-', { format })).rejects.toThrow(
+    await expect(readDesired({ name: 'stdin', chunks: stdin }, { format })).rejects.toThrow(
       'stdin is longer than',
     );
   },

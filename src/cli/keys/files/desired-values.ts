@@ -2,13 +2,12 @@ import { stat } from 'node:fs/promises';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { rethrowFileError } from '../../../shared/files/file-error.ts';
+import { type Input, readText } from '../../../shared/files/input.ts';
 import {
   type JsonRecord,
   readJsonRecords,
   splitJsonRecords,
 } from '../../arguments/json-records.ts';
-import { readDocument } from '../../arguments/read-input.ts';
-import type { CommandContext } from '../../command-context.ts';
 import { parseEmptyKeys } from './empty-keys.ts';
 import { readEnv } from './env-file.ts';
 import { FileContent } from './file-content.ts';
@@ -22,42 +21,43 @@ import {
 } from './file-format.ts';
 import { readDirectory } from './read-directory.ts';
 
-/** Reads the desired keys and values from a directory, a file or stdin. */
+/** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
 export async function readDesired(
-  context: CommandContext,
-  path: string,
+  input: Input,
   options: FileOptions,
+  onSkipped?: (notice: string) => Promise<void>,
 ): Promise<FileContent> {
-  const content = new FileContent(options.prefix ?? '', path === '-' ? 'stdin' : path);
-  if (path !== '-' && (await isDirectory(path))) {
-    checkFlags('directory', options);
-    await readDirectory(context, path, content);
+  const { name, path } = input;
+  const content = new FileContent(options.prefix ?? '', name);
+  if (path !== undefined && (await isDirectory(path))) {
+    checkOptions('directory', options);
+    await readDirectory(path, content, onSkipped);
     return content;
   }
-  const format = options.format ?? (await detectFileFormat(path));
-  if (format !== undefined) checkFlags(format, options);
+  const format = options.format ?? (await detectFileFormat(path ?? ''));
+  if (format !== undefined) checkOptions(format, options);
   if (format === 'toml') {
     const { readToml } = await import('./read-toml.ts');
-    await readToml(context, path, content);
+    await readToml(input, content);
   } else if (format === 'properties') {
     const { readProperties } = await import('./read-properties.ts');
-    await readProperties(context, path, options, content);
-  } else if (path !== '-' && isExport(format)) {
-    await readExport(readJsonRecords(context, path), options, content);
+    await readProperties(input, options, content);
+  } else if (path !== undefined && isExport(format)) {
+    await readExport(readJsonRecords(input), options, content);
   } else {
-    await readText(await readDocument(context, path), path, options, content);
+    await parseText(await readText(input), name, options, content);
   }
   return content;
 }
 
-async function readText(
+async function parseText(
   text: string,
-  path: string,
+  fileName: string,
   options: FileOptions,
   content: FileContent,
 ): Promise<void> {
-  const format = options.format ?? detectFormat(path, text, content.notes);
-  checkFlags(format, options);
+  const format = options.format ?? detectFormat(fileName, text, content.notes);
+  checkOptions(format, options);
   if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
   const read =
     format === 'env' || format === 'compose' ? readEnv : (await import('./read-yaml.ts')).readYaml;
@@ -78,8 +78,8 @@ function isExport(format: string | undefined): boolean {
   return format === 'export' || exportFormats.some((one) => one === format);
 }
 
-/** Rejects flags that don't apply to the format. Ignoring them would store values the user didn't intend. */
-function checkFlags(format: FileFormat | 'export' | 'directory', options: FileOptions): void {
+/** Rejects options that don't apply to the format. Ignoring them would store values the user didn't intend. */
+function checkOptions(format: FileFormat | 'export' | 'directory', options: FileOptions): void {
   const reject = (message: string): never => {
     throw new MokvError('USAGE', message, {
       hint: `the input is read as ${format}; omit the flag`,

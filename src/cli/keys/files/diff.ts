@@ -4,10 +4,13 @@ import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
-import { compareTrees, rejectTreeFlags, resolveTree, treeFlags } from './compare-trees.ts';
-import { buildPlan, type FilePlan, planFlags, planHelp } from './file-plan.ts';
+import { compareTrees, readSource } from './compare-trees.ts';
+import type { FilePlan } from './file-plan.ts';
 import type { PlannedChange } from './plan.ts';
 import { countChanges, formatSummary, printPlan } from './plan-output.ts';
+import { planFlags, planHelp, planPath } from './plan-path.ts';
+import { withTreeContext } from './tree-context.ts';
+import { rejectTreeFlags, resolveTree, treeFlags } from './tree-flags.ts';
 
 const flags = [
   ...planFlags('also show keys under --prefix that are not in the file'),
@@ -65,7 +68,7 @@ async function diff(
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
-function buildDiffPlan(
+async function buildDiffPlan(
   run: Run<typeof flags>,
   first: string,
   second: string | undefined,
@@ -73,7 +76,7 @@ function buildDiffPlan(
   const { recursive, prefix, fromContext, toContext } = run.options;
   if (!recursive) {
     rejectTreeFlags(run.options, { 'a second argument': second });
-    return buildPlan(run, first);
+    return planPath(run, first);
   }
   if (second === undefined || prefix !== undefined) {
     throw new MokvError(
@@ -94,7 +97,9 @@ function buildDiffPlan(
       },
     );
   }
-  return compareTrees(resolveTree(run, first, fromContext), resolveTree(run, second, toContext));
+  const [from, to] = [resolveTree(run, first, fromContext), resolveTree(run, second, toContext)];
+  const source = await withTreeContext(from.run, (context) => readSource(context, from));
+  return withTreeContext(to.run, (context) => compareTrees(context, source, to));
 }
 
 function toRecord(change: PlannedChange): object {

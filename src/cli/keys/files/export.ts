@@ -9,6 +9,7 @@ import { shellWord } from '../../../shared/text/shell-word.ts';
 import { asOfFlags } from '../../arguments/as-of-options.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
+import { readLines } from '../../arguments/read-input.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { BufferedOutput, printNote, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
@@ -26,9 +27,12 @@ import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
 import { keysUnavailableError } from '../read/list-entries.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { SkippedKeys } from '../skipped-keys.ts';
+import { noteKeys } from './context.ts';
 import { formatEnv } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
-import { endsMidSegment, filterExpiring, warnAboutKeys, withoutLeased } from './read-tree.ts';
+import { filterExpiring, withoutLeased } from './read-items.ts';
+import { endsMidSegment } from './read-tree.ts';
+import { reporterOf } from './tree-context.ts';
 import { formatYaml } from './yaml-tree.ts';
 
 const flags = [
@@ -73,7 +77,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   if (isTree && run.options.prefix === undefined && endsMidSegment(prefix))
     throw missingSlashError(run, prefix);
   const tree: Item[] = [];
-  const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);
+  const names =
+    keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
   const output = new BufferedOutput(run.stdout);
   const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
   const skipped = new SkippedKeys(run);
@@ -134,7 +139,8 @@ async function formatTreeDocument(
   all: readonly Item[],
   prefix: string,
 ): Promise<string | Uint8Array> {
-  const items = await withoutLeased(run, all);
+  const reporter = reporterOf(run);
+  const items = await withoutLeased(reporter, all);
   const nonUtf8Item = items.find(({ key }) => key.includes('\uFFFD'));
   if (nonUtf8Item !== undefined) {
     throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(nonUtf8Item.key)} is not UTF-8`, {
@@ -147,7 +153,7 @@ async function formatTreeDocument(
     output === 'yaml'
       ? formatYaml(items, prefix)
       : formatEnv(items, prefix, { keepNames, onRenamed });
-  await warnAboutKeys(run, filterExpiring(items), 'exported without TTL');
+  await noteKeys(reporter, filterExpiring(items), 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }
 

@@ -4,6 +4,7 @@ import { formatKeyCount, KeyTally } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { isExportedTyped, toYamlPath } from '../../../shared/keys/yaml-mapping.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { endsMidSegment } from './read-tree.ts';
 
 /** Ways in which `export -o yaml` output can differ from the applied file. */
 const losses = {
@@ -141,10 +142,16 @@ export class FileContent {
   }
 
   warnings(): string[] {
+    const [first = ''] = this.values.keys();
+    const isJoined =
+      endsMidSegment(this.#prefix) && endsMidSegment(first.charAt(this.#prefix.length));
     return [
       ...this.notes,
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),
       ...(this.values.size === 0 ? [`no keys found in ${this.#source}`] : []),
+      ...(isJoined
+        ? [`the prefix does not end with /, which produces keys such as ${quoted(first)}`]
+        : []),
     ];
   }
 

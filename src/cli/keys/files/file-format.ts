@@ -2,11 +2,9 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { detectEncoding } from '../../../shared/formats/text.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 
 /** Bytes to read for format detection; enough to get past a license header. */
 const headBytes = 8 * 1024;
@@ -17,31 +15,21 @@ export const documentFormats = ['yaml', 'json', 'toml', 'properties', 'env', 'co
 export type ExportFormat = (typeof exportFormats)[number];
 export type FileFormat = ExportFormat | (typeof documentFormats)[number];
 
-export const fileFlags = [
-  flag('--format <format>', 'input format (detected by default)').choices([
-    ...documentFormats,
-    ...exportFormats,
-  ]),
-  flag(
-    '--document <numbers>',
-    'documents to read, e.g. 2, 1,3 or all; later documents take precedence',
-    parseDocumentNumbers,
-  ),
-  flag('--var <name=value>', 'value of $NAME in a .env file; repeatable', repeatable),
-  flag('--no-interpolate', 'do not expand $NAME in a .env file'),
-];
-export type FileOptions = Partial<OptionsOf<typeof fileFlags>> & {
+export interface FileOptions {
+  /** Prepended to every key. */
   readonly prefix?: string | undefined;
-};
-
-function parseDocumentNumbers(text: string): 'all' | number[] {
-  if (text === 'all') return text;
-  if (/^[1-9]\d*(,[1-9]\d*)*$/.test(text)) return text.split(',').map(Number);
-  throw new InvalidArgumentError('Expected a positive integer, a list such as 1,3, or all.');
+  /** Detected by default. */
+  readonly format?: FileFormat | undefined;
+  /** The 1-based numbers of the documents to merge. */
+  readonly document?: 'all' | readonly number[] | undefined;
+  /** `NAME=value` definitions for a .env file. */
+  readonly var?: readonly string[] | undefined;
+  /** False keeps `$NAME` in a .env file as written. */
+  readonly interpolate?: boolean | undefined;
 }
 
 /**
- * Selects the documents of a multi-document file according to --document. They are merged only on request, because they
+ * Selects the documents of a multi-document file. They are merged only on request, because they
  * are often alternatives, such as Spring profiles.
  */
 export function selectDocuments<Document>(

@@ -1,111 +1,54 @@
 import { underPrefix } from '../../../client/keys/key-range.ts';
-import type { CallOptions, Item } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { limits } from '../../../shared/keys/size-limits.ts';
 import { byVariableName, variableName } from '../../../shared/keys/variable-names.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withTransferClient } from '../../arguments/connection-options.ts';
-import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import type { Run } from '../../command-context.ts';
-import { printWarning } from '../../output/output.ts';
-import { warnIfRestricted } from '../restricted-reads.ts';
-import { readDesired } from './desired-values.ts';
+import {
+  type Cluster,
+  noteKeys,
+  type Reporter,
+  reportIfRestricted,
+  type TreeContext,
+} from './context.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
-import { fileFlags } from './file-format.ts';
 import { findFormerLists } from './former-lists.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
-import { endsMidSegment, warnAboutKeys } from './read-tree.ts';
-import { siblingError, siblingsFlag } from './sibling-trees.ts';
-import { checkLeftovers, readLists, replaceListsFlag } from './stored-lists.ts';
+import { type SiblingOptions, siblingError } from './sibling-trees.ts';
+import { checkLeftovers, readLists } from './stored-lists.ts';
 
-/** Help text on input formats, shared by `apply` and `diff`. */
-export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
-Export: any file that import accepts.
-YAML, JSON, TOML: maps and lists become folders; nulls are skipped. This sets db/port and hosts/0:
-  db:
-    port: 5432
-  hosts: [web-1]
-.properties: db.port=5432 sets db.port.
-.env: DB_PORT=5432 sets db/port if that key exists, and DB_PORT otherwise.
-The plan marks keys with + (create), ~ (update) or - (delete). Plans up to ${limits.txnListMax} keys and 2 MiB
-are atomic. Larger plans span several revisions; if interrupted, rerun the command.`;
-
-export function planFlags(pruneDescription: string) {
-  return [
-    flag('--prefix <prefix>', 'prefix to prepend to every key'),
-    flag('--prune', pruneDescription),
-    siblingsFlag,
-    replaceListsFlag,
-    ...fileFlags,
-  ];
+interface FilePlanOptions extends SiblingOptions {
+  /** The prefix with which the file was read. */
+  readonly prefix?: string | undefined;
+  /** Whether to delete the keys under the prefix that are not in the file. */
+  readonly prune?: boolean | undefined;
+  /** Whether to delete the stored keys of the file's lists that are not in the file. */
+  readonly replaceLists?: boolean | undefined;
 }
-type PlanOptions = OptionsOf<ReturnType<typeof planFlags>>;
 
 export interface FilePlan extends Plan {
-  /** If set, `apply` rejects the plan with this error. `diff` still shows the plan. */
+  /** If set, the plan may be shown but must not be applied. */
   readonly blockingError?: MokvError | undefined;
   /** Warnings about how an export of the changed keys will differ from the file. */
   readonly roundTripNotes?: readonly string[];
 }
 
-/** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
-export async function buildPlan(run: Run<PlanOptions>, path: string): Promise<FilePlan> {
-  checkPrune(run.options);
-  const { prefix = '' } = run.options;
-  const file = await readDesired(run, path, run.options);
-  for (const note of file.warnings()) await printWarning(run, note);
-  const [first = ''] = file.values.keys();
-  if (endsMidSegment(prefix) && endsMidSegment(first.charAt(prefix.length))) {
-    await printWarning(
-      run,
-      `the prefix does not end with /, which produces keys such as ${quoted(first)}`,
-    );
-  }
-  return withTransferClient(run, async (client, call) => {
-    await resolveVariables(client, file, prefix, call);
-    return planFile(run, file, await readStored(run, client, file, call));
-  });
-}
-
-/** Reads the keys that the plan may change, plus all stored items of the lists in the file. */
-async function readStored(
-  run: Run<PlanOptions>,
-  client: KvClient,
+/** Compares the cluster with a file or directory, and plans the changes that make the cluster match it. */
+export async function planFile(
+  context: TreeContext,
   file: FileContent,
-  call: CallOptions,
-): Promise<Map<string, Item>> {
-  const { prefix = '', prune, replaceLists } = run.options;
-  if (prune) {
-    return readAllItems(client, prefix, {
-      ...call,
-      ...warnIfRestricted(run, { prefix }, '--prune may miss some keys'),
-    });
-  }
-  const inLists = await readLists(run, client, file.lists, call);
-  const others = [...file.values.keys()].filter((key) => !inLists.has(key));
-  const scalars = await readItems(client, others, call);
-  // Look for stored lists that the file replaces with a scalar. Without --replace-lists, check only new scalar keys, so
-  // the warning about leftover list items isn't repeated on every apply.
-  const candidates = others.filter((key) => replaceLists || !scalars.has(key));
-  const former = new Set(await findFormerLists(client, file.values, candidates, call));
-  for (const list of former) file.lists.add(list);
-  return new Map([...inLists, ...scalars, ...(await readLists(run, client, former, call))]);
-}
-
-async function planFile(
-  run: Run<PlanOptions>,
-  file: FileContent,
-  stored: ReadonlyMap<string, Item>,
+  options: FilePlanOptions,
 ): Promise<FilePlan> {
-  const { prefix = '', prune, replaceLists } = run.options;
+  const { reporter } = context;
+  const { prefix = '', prune, replaceLists } = options;
+  await resolveVariables(context, file, prefix);
+  const stored = await readStored(context, file, options);
   const written = planChanges(file.values, stored);
-  await checkUpdates(run, file, written);
+  await checkUpdates(reporter, file, written);
   const deletes = prune || replaceLists;
-  const deleted = deletes ? await planDeletions(run, file, stored) : [];
+  const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
   const scope = {
     prefix,
     affected: deleted.map(({ key }) => key),
@@ -116,19 +59,44 @@ async function planFile(
     changes: [...written, ...deleted],
     unchanged: file.values.size - written.length,
     blockingError: deletes
-      ? (siblingError(run, run.options, 'delete', scope) ?? partialFileError(file, deleted))
-      : await checkLeftovers(run, file, stored),
+      ? (siblingError(options, 'delete', scope) ?? partialFileError(file, deleted))
+      : await checkLeftovers(reporter, file, stored),
     roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
   };
 }
 
+/** Reads the keys that the plan may change, plus all stored items of the lists in the file. */
+async function readStored(
+  context: TreeContext,
+  file: FileContent,
+  { prefix = '', prune, replaceLists }: FilePlanOptions,
+): Promise<Map<string, Item>> {
+  if (prune) {
+    const consequence = '--prune may miss some keys';
+    return readAllItems(
+      context,
+      prefix,
+      reportIfRestricted(context.reporter, { prefix }, consequence),
+    );
+  }
+  const inLists = await readLists(context, file.lists, replaceLists);
+  const others = [...file.values.keys()].filter((key) => !inLists.has(key));
+  const scalars = await readItems(context, others);
+  // Look for stored lists that the file replaces with a scalar. Without `replaceLists`, check only new scalar keys, so
+  // the warning about leftover list items isn't repeated on every apply.
+  const candidates = others.filter((key) => replaceLists || !scalars.has(key));
+  const former = new Set(await findFormerLists(context, file.values, candidates));
+  for (const list of former) file.lists.add(list);
+  return new Map([...inLists, ...scalars, ...(await readLists(context, former, replaceLists))]);
+}
+
 /**
- * Plans the deletions for --prune or --replace-lists. A key that appears in the file but is skipped (e.g. because its
+ * Plans the deletions for `prune` or `replaceLists`. A key that appears in the file but is skipped (e.g. because its
  * value is null) is kept, along with its subtree. The exception is a skipped key inside a list, which is deleted
  * because its stored value may belong to the item previously at that index.
  */
 async function planDeletions(
-  run: Run,
+  reporter: Reporter,
   { values, skipped, lists }: FileContent,
   stored: ReadonlyMap<string, Item>,
 ): Promise<PlannedChange[]> {
@@ -136,7 +104,7 @@ async function planDeletions(
     foldersOf(`${key}/`).some((folder) => skipped.has(folder.slice(0, -1))) &&
     enclosingLists(key, lists).length === 0;
   const kept = [...stored.values()].filter(({ key }) => !values.has(key) && isKept(key));
-  await warnAboutKeys(run, kept, 'not pruned: present in the file but skipped');
+  await noteKeys(reporter, kept, 'not pruned: present in the file but skipped');
   return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
 }
 
@@ -159,10 +127,9 @@ function partialFileError(
  * make it impossible to load the prefix as environment variables.
  */
 async function resolveVariables(
-  client: KvClient,
+  { client, call }: Cluster,
   file: FileContent,
   prefix: string,
-  call: CallOptions,
 ): Promise<void> {
   const { values, variables } = file;
   if (variables.size === 0) return;
@@ -189,7 +156,7 @@ function isVariable(name: string): boolean {
  * unquoted value as syntax, e.g. `color: #fff`.
  */
 async function checkUpdates(
-  run: Run,
+  reporter: Reporter,
   { blank, swallowed }: FileContent,
   changes: readonly PlannedChange[],
 ): Promise<void> {
@@ -204,21 +171,14 @@ async function checkUpdates(
       },
     );
   }
-  await warnAboutKeys(
-    run,
+  await noteKeys(
+    reporter,
     updated.filter(({ key }) => blank.has(key)),
     'will be cleared: no value in the file',
   );
-  await warnAboutKeys(
-    run,
+  await noteKeys(
+    reporter,
     updated.filter(({ leaseId, expiresAtMs }) => leaseId !== 0 || expiresAtMs !== undefined),
     'will no longer expire: an update removes the TTL or lease',
   );
-}
-
-export function checkPrune({ prefix, prune }: PlanOptions): void {
-  if (!prune || prefix) return;
-  throw new MokvError('USAGE', '--prune requires --prefix to limit which keys are deleted', {
-    hint: 'example: --prune --prefix cfg/',
-  });
 }

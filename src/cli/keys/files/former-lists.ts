@@ -1,8 +1,9 @@
-import type { CallOptions, RangeOptions } from '../../../client/kv-api.ts';
+import type { RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { commonPrefix } from '../../../shared/text/common-prefix.ts';
+import type { Cluster } from './context.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';
 
@@ -16,10 +17,9 @@ const limits = {
  * `keys` are the scalar keys to check. Returns each list's key prefix, such as `hosts/`.
  */
 export async function findFormerLists(
-  client: KvClient,
+  { client, call }: Cluster,
   desired: Values,
   keys: readonly string[],
-  call: CallOptions,
 ): Promise<string[]> {
   const candidates = new Set(keys.flatMap((key) => [`${key}/`, `${key}[`]));
   for (const key of desired.keys())

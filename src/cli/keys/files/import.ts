@@ -6,6 +6,7 @@ import { shellWord } from '../../../shared/text/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';
+import { openInput } from '../../arguments/read-input.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';
@@ -58,7 +59,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   let sent = 0;
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
     try {
-      for await (const item of reader.items(readJsonRecords(run, file))) {
+      for await (const item of reader.items(readJsonRecords(openInput(run, file)))) {
         yield { ...item, key: checkKey(`${prefix}${item.key}`) };
         progress.add(1);
         sent += 1;

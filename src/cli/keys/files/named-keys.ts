@@ -7,11 +7,11 @@ import { findEach } from '../../../client/keys/read-keys.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import type { InputLine } from '../../../shared/files/input.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { bytes, decodePrefix } from '../../../shared/msgpack/codec.ts';
 import { parseGoBatchKeys } from '../../../shared/msgpack/go-batch.ts';
-import { type InputContext, readLines } from '../../arguments/read-input.ts';
 
 const limits = {
   /** Node.js limits a single read to just under 2 GiB. */
@@ -20,11 +20,14 @@ const limits = {
 
 /**
  * Returns the keys to request from a Go mökv server, which can list values but not keys. `path` is a node's data
- * directory or a file with one key per line.
+ * directory or a file with one key per line, which is read from `lines`.
  */
-export async function readKeyNames(context: InputContext, path: string): Promise<string[]> {
+export async function readKeyNames(
+  path: string,
+  lines: AsyncIterable<InputLine>,
+): Promise<string[]> {
   const names = new Set<string>();
-  // Ignore stat errors: `readLines` below reports an unusable path.
+  // Ignore stat errors: reading `lines` reports an unusable path.
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory()) {
     const { bytes: log } = await readSmallFile(join(path, 'raft', 'log'), {
@@ -32,7 +35,7 @@ export async function readKeyNames(context: InputContext, path: string): Promise
     });
     for (const key of scanLogKeys(log)) names.add(key);
   } else {
-    for await (const { text } of readLines(context, path)) names.add(text.replace(/\r$/, ''));
+    for await (const { text } of lines) names.add(text.replace(/\r$/, ''));
   }
   return [...names]
     .filter((key) => key !== '' && Buffer.byteLength(key) <= storeLimits.keyBytesMax)

@@ -1,7 +1,6 @@
-import type { Item, Operation, SetOptions, Transaction } from '../../../client/kv-api.ts';
+import type { Compare, Item, Operation, SetOptions, Transaction } from '../../../client/kv-api.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { isAtRevision } from '../../arguments/write-options.ts';
 
 export interface Plan {
   readonly changes: readonly PlannedChange[];
@@ -53,6 +52,11 @@ export function planPruning(
 /** Returns the key's mod revision at planning time, or 0 if the key didn't exist. */
 export function plannedRevision(change: PlannedChange): number {
   return change.action === 'create' ? 0 : change.before.modRevision;
+}
+
+/** Returns a comparison that succeeds if the key was last modified at `revision`. 0 means the key is absent. */
+export function isAtRevision(key: string, revision: number): Compare {
+  return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
 
 /** Builds a transaction that fails if any of its keys changed after planning. */

@@ -4,16 +4,13 @@ import { rethrowFileError, toFileError } from '../../../shared/files/file-error.
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { checkText, checkValueSize } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { write } from '../../output/output.ts';
 import type { FileContent } from './file-content.ts';
 
 /** Reads each file as a key. Counts and sizes are checked before the first file is read. */
 export async function readDirectory(
-  { stderr }: CommandContext,
   directory: string,
   content: FileContent,
+  onSkipped?: (notice: string) => Promise<void>,
 ): Promise<void> {
   let path = directory;
   try {
@@ -24,10 +21,7 @@ export async function readDirectory(
       if (isFile || (await resolvesToFileIn(directory, path))) content.checkCount(names.push(name));
       else {
         content.skip(name);
-        await write(
-          stderr,
-          `${escapeLine(`skipping ${path}: not a regular file inside ${directory}`)}\n`,
-        );
+        await onSkipped?.(`skipping ${path}: not a regular file inside ${directory}`);
       }
     }
     for (const name of names.sort()) {

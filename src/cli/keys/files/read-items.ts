@@ -1,9 +1,9 @@
 import { underPrefix } from '../../../client/keys/key-range.ts';
 import { findEach } from '../../../client/keys/read-keys.ts';
-import type { CallOptions, Item, RestrictionListener } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import type { Item, RestrictionListener } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { type Cluster, noteKeys, type Reporter } from './context.ts';
 
 const limits = {
   /** Maximum number of concurrent get requests. */
@@ -12,9 +12,8 @@ const limits = {
 
 /** Reads the given keys, omitting any that don't exist. */
 export async function readItems(
-  client: KvClient,
+  { client, call }: Cluster,
   keys: readonly string[],
-  call: CallOptions,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
   for await (const item of findEach(client, keys, call, limits.concurrentGetsMax)) {
@@ -24,12 +23,12 @@ export async function readItems(
 }
 
 export async function readAllItems(
-  client: KvClient,
+  { client, call }: Cluster,
   prefix: string,
-  call: CallOptions & RestrictionListener,
+  restriction?: RestrictionListener,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
-  for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
+  for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, ...restriction })) {
     if (entry.type === 'group') continue;
     if (entry.rawKey) {
       throw new MokvError(
@@ -43,4 +42,21 @@ export async function readAllItems(
     items.set(entry.key, entry);
   }
   return items;
+}
+
+/**
+ * Filters out leased keys with a warning. They belong to running processes, and a copied lock or service registration
+ * would never be released.
+ */
+export async function withoutLeased(reporter: Reporter, items: readonly Item[]): Promise<Item[]> {
+  await noteKeys(
+    reporter,
+    items.filter(({ leaseId }) => leaseId !== 0),
+    'skipped: attached to a lease',
+  );
+  return items.filter(({ leaseId }) => leaseId === 0);
+}
+
+export function filterExpiring(items: readonly Item[]): Item[] {
+  return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
 }

@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
 import { malformedInputError } from '../../../shared/failures.ts';
+import { decodeDocument, type Input, readChunks } from '../../../shared/files/input.ts';
 import {
   describeUnpairedSurrogate,
   detectEncoding,
   positionAt,
 } from '../../../shared/formats/text.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
 import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 
@@ -23,18 +23,17 @@ type Properties = Map<string, string>;
  * `log.level.web`, which would make `log/level` both a key and a folder.
  */
 export async function readProperties(
-  context: InputContext,
-  file: string,
+  input: Input,
   options: FileOptions,
   content: FileContent,
 ): Promise<void> {
-  const bytes = Buffer.concat(await readChunks(context, file, limits.charsMax));
+  const bytes = Buffer.concat(await readChunks(input, limits.charsMax));
   // Fall back to ISO-8859-1, as Java resource bundles do.
   const isLatin1 = detectEncoding(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
   const text = await decodeDocument(
     [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes],
-    file,
+    input.name,
   );
   const documents = parseDocuments(text.replaceAll('\r\n', '\n'), content);
   for (const [name, value] of merge(selectDocuments(documents, options))) {

@@ -1,7 +1,7 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { malformedInputError } from '../../../shared/failures.ts';
+import { decodeDocument, type Input, readChunks } from '../../../shared/files/input.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
-import { decodeDocument, type InputContext, readChunks } from '../../arguments/read-input.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 
@@ -13,12 +13,8 @@ const limits = {
 type Path = readonly (string | number)[];
 
 /** Reads TOML. Tables and arrays become folders. */
-export async function readToml(
-  context: InputContext,
-  file: string,
-  content: FileContent,
-): Promise<void> {
-  const text = await decodeDocument(await readChunks(context, file, limits.charsMax), file);
+export async function readToml(input: Input, content: FileContent): Promise<void> {
+  const text = await decodeDocument(await readChunks(input, limits.charsMax), input.name);
   // Reject huge arrays before parsing. Estimate the key count as half the number of commas, since some commas may be
   // inside strings.
   content.checkCount(text.split(',').length / 2);

@@ -1,14 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { endsMidSegment } from './read-tree.ts';
-
-export const siblingsFlag = flag(
-  '--include-siblings',
-  'allow --prefix app to match folders like app-eu/ as well as app/',
-);
 
 /**
  * For a prefix with no trailing separator, such as `app`, returns the prefixes that the user may have meant (`app/`,
@@ -16,6 +9,13 @@ export const siblingsFlag = flag(
  */
 export function candidateTrees(prefix: string): string[] {
   return endsMidSegment(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
+}
+
+export interface SiblingOptions {
+  /** Whether the prefix `app` may also affect folders such as `app-eu/`. */
+  readonly includeSiblings?: boolean | undefined;
+  /** Returns the hint for a rejected plan, given the folder that was probably meant. */
+  readonly siblingHint?: (folder: string) => string;
 }
 
 interface PlanScope {
@@ -55,10 +55,9 @@ export function siblingKeys({ prefix, affected, intended, isFirstUse }: PlanScop
   });
 }
 
-/** Returns a USAGE error if the plan affects a sibling tree and --include-siblings is not set. */
+/** Returns a USAGE error if the plan affects a sibling tree without permission. */
 export function siblingError(
-  place: FolderContext,
-  { includeSiblings }: OptionsOf<typeof siblingsFlag>,
+  { includeSiblings, siblingHint }: SiblingOptions,
   verb: 'delete' | 'revert',
   scope: PlanScope,
 ): MokvError | undefined {
@@ -70,8 +69,6 @@ export function siblingError(
   return new MokvError(
     'USAGE',
     `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${formatKeyCount(keys)}`,
-    {
-      hint: `to select only the folder, use --prefix ${keyToPaste(place, tree ?? `${prefix}/`, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`,
-    },
+    { hint: siblingHint?.(tree ?? `${prefix}/`) },
   );
 }

@@ -1,36 +1,32 @@
 import { rejectIfRestricted } from '../../../client/keys/key-range.ts';
-import type { CallOptions, Item } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure } from '../../../shared/failures.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
-import { flag } from '../../arguments/flags.ts';
-import type { Run } from '../../command-context.ts';
-import { warnIfRestricted } from '../restricted-reads.ts';
+import {
+  type Cluster,
+  noteKeys,
+  type Reporter,
+  reportIfRestricted,
+  type TreeContext,
+} from './context.ts';
 import { isFolderKey } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { enclosingLists, findInheritedKeys } from './list-items.ts';
 import type { Values } from './plan.ts';
-import { warnAboutKeys } from './read-tree.ts';
-
-export const replaceListsFlag = flag(
-  '--replace-lists',
-  'replace entire lists without pruning other keys',
-);
 
 /**
- * Reads the lists' stored keys. --replace-lists requires read access to the entire list, because keys that the user
+ * Reads the lists' stored keys. `replaceLists` requires read access to the entire list, because keys that the user
  * can't read would be left behind.
  */
 export async function readLists(
-  run: Run<typeof replaceListsFlag>,
-  client: KvClient,
+  context: TreeContext,
   lists: ReadonlySet<string>,
-  call: CallOptions,
+  replaceLists = false,
 ): Promise<Map<string, Item>> {
-  const { replaceLists } = run.options;
+  const { client, call, reporter } = context;
   const outermost = [...lists].filter((list) => enclosingLists(list, lists).length === 1);
-  const items = await formerScalars(client, outermost, call);
+  const items = await formerScalars(context, outermost);
   for (const prefix of outermost) {
     const restriction = replaceLists
       ? rejectIfRestricted(
@@ -38,7 +34,11 @@ export async function readLists(
           'the list cannot be replaced',
           'ask for read access to the whole list',
         )
-      : warnIfRestricted(run, { prefix }, 'list items may keep old fields that you cannot read');
+      : reportIfRestricted(
+          reporter,
+          { prefix },
+          'list items may keep old fields that you cannot read',
+        );
     try {
       for await (const entry of client.rangeAll({ prefix }, { ...call, ...restriction })) {
         if (entry.type === 'item' && !entry.rawKey) items.set(entry.key, entry);
@@ -55,9 +55,8 @@ export async function readLists(
  * `hosts/` may not cover `hosts`.
  */
 async function formerScalars(
-  client: KvClient,
+  { client, call }: Cluster,
   lists: readonly string[],
-  call: CallOptions,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
   for (const key of lists.map((list) => list.slice(0, -1)).filter(Boolean)) {
@@ -91,17 +90,17 @@ function listedItems(stored: ReadonlyMap<string, Item>): Item[] {
 }
 
 /**
- * Checks for stale list keys when applying without --prune or --replace-lists. Returns an error if a list item would
+ * Checks for stale list keys when the plan deletes nothing. Returns an error if a list item would
  * inherit fields from the item it replaces. Other stale keys only cause a warning.
  */
 export async function checkLeftovers(
-  run: Run,
+  reporter: Reporter,
   { lists, values }: FileContent,
   stored: ReadonlyMap<string, Item>,
 ): Promise<MokvError | undefined> {
   const mixed = mixedItemsError(lists, values, stored);
   if (mixed) return mixed;
   const left = listedItems(stored).filter(({ key }) => !values.has(key));
-  await warnAboutKeys(run, left, 'left over from an earlier version of a list', hint);
+  await noteKeys(reporter, left, 'left over from an earlier version of a list', hint);
   return undefined;
 }

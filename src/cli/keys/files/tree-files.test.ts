@@ -3,14 +3,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import { variableName } from '../../../shared/keys/variable-names.ts';
 import { readDesired } from './desired-values.ts';
 import { formatEnv } from './env-file.ts';
 import { formatYaml } from './yaml-tree.ts';
 
 async function valuesIn(stdin: string | Buffer): Promise<ReadonlyMap<string, Uint8Array>> {
-  return (await readDesired(commandContext([], { stdin }), '-', { prefix: 'p/' })).values;
+  return (await readDesired({ name: 'stdin', chunks: [stdin] }, { prefix: 'p/' })).values;
 }
 
 function itemsOf(values: Readonly<Record<string, string | Buffer>>) {

@@ -3,7 +3,7 @@ import type { Item, KeyRange, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import type { Cluster } from './revision-log.ts';
+import type { Cluster } from '../files/context.ts';
 
 /** Reads a range into a map indexed by raw key bytes, as latin1 strings. */
 export async function readRangeItems(

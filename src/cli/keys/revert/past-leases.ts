@@ -1,9 +1,10 @@
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
+import type { Cluster } from '../files/context.ts';
 import { isInHistory } from './past-items.ts';
 import type { Warning } from './reversal.ts';
 import { type RevertStep, skipReason } from './revert-plan.ts';
-import { type Cluster, RevisionLog } from './revision-log.ts';
+import { RevisionLog } from './revision-log.ts';
 
 interface Target {
   readonly revision: number;

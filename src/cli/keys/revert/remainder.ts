@@ -6,11 +6,19 @@ import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { commonPrefix } from '../../../shared/text/common-prefix.ts';
+import type { Cluster } from '../files/context.ts';
 import type { Plan } from '../files/plan.ts';
 import { readItems } from '../files/read-items.ts';
-import { isInScope, type Reversal, type Scope, suggestCommand, type Warning } from './reversal.ts';
+import {
+  isInScope,
+  type Reversal,
+  type RevertContext,
+  type Scope,
+  type UndoTarget,
+  type Warning,
+} from './reversal.ts';
 import { haveSameValue, isPermanent } from './revert-plan.ts';
-import { actionIdOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
 
 // A revert may undo only part of the original command. The "remainder" is the rest: changes to keys that the user
 // didn't select, and other revisions written by that command.
@@ -26,13 +34,13 @@ interface Revert {
  * Returns warnings about changes that the revert does not undo, each with a command that would. Throws CONDITION_FAILED
  * if the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
  */
-export function checkRemainder(cluster: Cluster, revert: Revert): Promise<Warning[]> {
+export function checkRemainder(context: RevertContext, revert: Revert): Promise<Warning[]> {
   const last = revert.reversal.undone.at(-1);
-  return last ? checkUndoRemainder(cluster, revert, last) : renamesSince(cluster, revert);
+  return last ? checkUndoRemainder(context, revert, last) : renamesSince(context, revert);
 }
 
 async function checkUndoRemainder(
-  cluster: Cluster,
+  context: RevertContext,
   { scope, reversal, plan, force }: Revert,
   last: Revision,
 ): Promise<Warning[]> {
@@ -41,7 +49,7 @@ async function checkUndoRemainder(
     ? { from: baseRevisionOf(author.changeset) + 1 }
     : { from: revision, until: revision };
   const { changes, isComplete } = await readChanges(
-    cluster,
+    context,
     span,
     (other) => actionIdOf(other) === actionIdOf(last),
   );
@@ -49,7 +57,7 @@ async function checkUndoRemainder(
   const isUndone = (change: KeyChange): boolean =>
     undone.has(change.revision) && isInScope(scope, change.key);
   const rest = await filterEffective(
-    cluster,
+    context,
     changes.filter((change) => !isUndone(change)),
   );
   if (rest.length === 0) {
@@ -62,15 +70,8 @@ async function checkUndoRemainder(
     plan.changes.filter(({ action }) => action !== 'create').map(({ key }) => key),
   );
   const lost = findRenameSources(changes, rest, replaced);
-  const flags = `--undo ${revision}${author?.changeset ? ' --whole' : ''}`;
-  const command = suggestCommand(
-    'revert',
-    {
-      ...(isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest)),
-      folder: scope.folder,
-    },
-    flags,
-  );
+  const restScope = isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest);
+  const command = context.suggest('revert', restScope, undoTargetOf(last));
   if (force || !isTreeMove(lost, replaced)) return [remainderWarning(rest, isComplete, command)];
   const fix = isComplete ? 'undo the whole rename' : 'first restore the original keys';
   throw new MokvError(
@@ -94,42 +95,45 @@ function remainderWarning(
 }
 
 /**
- * Warns if `revert --to` would delete keys that were renamed from outside the selected range, without restoring their
- * old names. Other outside changes need no warning, because --to restores a state rather than undoing a command.
+ * Warns if a rewind would delete keys that were renamed from outside the selected range, without restoring their
+ * old names. Other outside changes need no warning, because a rewind restores a state rather than undoing a command.
  */
 async function renamesSince(
-  cluster: Cluster,
+  context: RevertContext,
   { scope, reversal, plan }: Revert,
 ): Promise<Warning[]> {
   const deleted = deletedKeys(plan);
   if (deleted.size === 0) return [];
   const { changes } = await readChanges(
-    cluster,
+    context,
     { from: reversal.destination.revision + 1 },
     (one) => one.author?.changeset !== undefined || one.changes.some(({ key }) => deleted.has(key)),
   );
   const warnings: Warning[] = [];
   for (const action of Map.groupBy(changes, actionIdOf).values()) {
     const outside = action.filter(({ key }) => !isInScope(scope, key));
-    const lost = await filterEffective(cluster, findRenameSources(action, outside, deleted));
+    const lost = await filterEffective(context, findRenameSources(action, outside, deleted));
     const [first] = lost;
     if (first === undefined) continue;
-    const flags = `--undo ${first.revision}${first.author?.changeset ? ' --whole' : ''}`;
     warnings.push({
       message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}; reverting deletes the renamed keys without restoring the originals`,
-      hint: `to restore the original keys: ${suggestCommand('revert', { ...narrowestScope(lost), folder: scope.folder }, flags)}`,
+      hint: `to restore the original keys: ${context.suggest('revert', narrowestScope(lost), undoTargetOf(first))}`,
     });
   }
   return warnings;
 }
 
+function undoTargetOf({ revision, author }: Revision | KeyChange): UndoTarget {
+  return { undo: revision, whole: Boolean(author?.changeset) };
+}
+
 /** Reads all key changes in the selected revisions. */
 async function readChanges(
-  cluster: Cluster,
+  context: RevertContext,
   { from, until = Number.POSITIVE_INFINITY }: { readonly from: number; readonly until?: number },
   isSelected: (revision: Revision) => boolean,
 ): Promise<{ readonly changes: KeyChange[]; readonly isComplete: boolean }> {
-  const log = new RevisionLog(cluster, {}, from);
+  const log = new RevisionLog(context, {}, from);
   const selected: Revision[] = [];
   let isComplete = false;
   try {
@@ -151,17 +155,14 @@ async function readChanges(
  * their previous value.
  */
 async function filterEffective(
-  { client, call }: Cluster,
+  cluster: Cluster,
   changes: readonly KeyChange[],
 ): Promise<KeyChange[]> {
   const firsts = [...Map.groupBy(changes, ({ key }) => key).values()]
     .flatMap((keyChanges) => keyChanges.slice(0, 1))
     .filter(({ item, previous }) => isPermanent(item) || isPermanent(previous));
-  const present = await readItems(
-    client,
-    firsts.map(({ key }) => key),
-    call,
-  );
+  const keys = firsts.map(({ key }) => key);
+  const present = await readItems(cluster, keys);
   return firsts.filter(({ key, previous }) => !haveSameValue(present.get(key), previous));
 }
 

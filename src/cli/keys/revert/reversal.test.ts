@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type Scope, suggestCommand } from './reversal.ts';
+import type { Scope } from './reversal.ts';
+import { suggestCommand } from './revert-output.ts';
 
 it.each<[Scope, string]>([
   [{ key: 'app/a', range: {} }, 'mokv revert a --undo 7'],
@@ -7,5 +8,5 @@ it.each<[Scope, string]>([
   [{ range: {} }, 'cd; mokv revert --undo 7; cd -'],
 ])('a hint for %j covers the same keys in a folder', (scope, line) => {
   const folder = { prefix: 'app/', previous: '', isTyped: true, change: () => undefined };
-  expect(suggestCommand('revert', { ...scope, folder }, '--undo 7')).toBe(line);
+  expect(suggestCommand({ folder }, 'revert', scope, { undo: 7 })).toBe(line);
 });

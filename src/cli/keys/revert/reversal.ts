@@ -1,14 +1,28 @@
 import { describeKeyRange } from '../../../client/keys/key-range.ts';
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { commandAtRoot, type FolderContext, keyToPaste } from '../key-to-paste.ts';
+import type { Cluster } from '../files/context.ts';
 import type { RevertStep } from './revert-plan.ts';
 import type { Revision } from './revision-log.ts';
 
 /** The keys selected by the user: one key, a prefix or all keys. A revert never writes outside its scope. */
-export interface Scope extends FolderContext {
+export interface Scope {
   readonly key?: string;
   readonly range: KeyRange;
+}
+
+/** The revision to undo, the last change by default. */
+export interface UndoTarget {
+  readonly undo?: number | undefined;
+  /** Whether to also undo the other revisions written by the same command. */
+  readonly whole?: boolean | undefined;
+}
+
+export type RevertTarget = UndoTarget & { readonly to?: number };
+
+export interface RevertContext extends Cluster {
+  /** Tells the user how to run another revert or to show the history, for use in hints. */
+  suggest(action: 'revert' | 'history', scope: Scope, target?: RevertTarget): string;
 }
 
 export interface Warning {
@@ -33,9 +47,9 @@ export interface Reversal {
   readonly destination: Destination;
   /** Description for messages, e.g. "undo revision 12". */
   readonly description: string;
-  /** Flags that repeat this exact revert, such as `--undo 12`. */
-  readonly flags: string;
-  /** The undone revisions, oldest first; none with --to. */
+  /** The target that repeats this exact revert. */
+  readonly target: RevertTarget;
+  /** The undone revisions, oldest first; none for a rewind. */
   readonly undone: readonly Revision[];
   readonly warnings: readonly Warning[];
 }
@@ -46,17 +60,4 @@ export function isInScope({ key, range }: Scope, other: string): boolean {
 
 export function describeScope({ key, range }: Scope): string {
   return key === undefined ? `a key ${describeKeyRange(range)}` : quoted(key);
-}
-
-/** Builds a suggested command line for a hint. */
-export function suggestCommand(command: 'revert' | 'history', scope: Scope, flags = ''): string {
-  const {
-    key,
-    range: { prefix },
-  } = scope;
-  const keys = key
-    ? keyToPaste(scope, key, 'KEY')
-    : prefix && `--prefix ${keyToPaste(scope, prefix, 'PREFIX')}`;
-  const line = ['mokv', command, keys, flags].filter(Boolean).join(' ');
-  return keys ? line : commandAtRoot(scope, line);
 }

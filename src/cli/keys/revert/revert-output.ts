@@ -1,5 +1,4 @@
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
@@ -7,21 +6,10 @@ import type { LocalRun } from '../../command-context.ts';
 import { formatStderrMessage, printNote, printWarning, write } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
-import {
-  type Destination,
-  type Reversal,
-  type Scope,
-  suggestCommand,
-  type Warning,
-} from './reversal.ts';
-import { isUntouched, type RevertPlan, type SkippedKey } from './revert-plan.ts';
-
-export interface PreparedRevert extends RevertPlan {
-  readonly scope: Scope;
-  readonly reversal: Reversal;
-  /** Warnings about parts of the original command that are not undone. */
-  readonly remainder: readonly Warning[];
-}
+import { commandAtRoot, type FolderContext, keyToPaste } from '../key-to-paste.ts';
+import type { PreparedRevert } from './prepare-revert.ts';
+import type { Destination, RevertTarget, Scope } from './reversal.ts';
+import { formatSkippedKey, isUntouched, skippedKeysHint } from './revert-plan.ts';
 
 /** Prints the target revision and any skipped keys to stderr, and explains an empty plan. */
 export async function printExplanation(
@@ -48,7 +36,7 @@ export async function printExplanation(
   if (plan.changes.length > 0) return;
   const hint =
     (scope.key ?? scope.range.prefix) &&
-    `to find another revision for --to: ${suggestCommand('history', scope)}`;
+    `to find another revision for --to: ${suggestCommand(run, 'history', scope)}`;
   await printWarning(
     run,
     `nothing to revert: ${explainEmptyPlan(revert)}`,
@@ -56,14 +44,20 @@ export async function printExplanation(
   );
 }
 
-export function skippedKeysHint(keys: readonly SkippedKey[]): string {
-  const restore = "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
-  const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
-  return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
-}
-
-export function formatSkippedKey({ key, reason }: SkippedKey): string {
-  return `key ${quoted(key)} was not reverted because it ${reason}`;
+/** Builds a suggested command line for a hint. */
+export function suggestCommand(
+  place: FolderContext,
+  command: 'revert' | 'history',
+  { key, range }: Scope,
+  { to, undo, whole }: RevertTarget = {},
+): string {
+  const keys = key
+    ? keyToPaste(place, key, 'KEY')
+    : range.prefix && `--prefix ${keyToPaste(place, range.prefix, 'PREFIX')}`;
+  const selection = keys || (command === 'history' && "--match '*'");
+  const target = to === undefined ? undo && `--undo ${undo}` : `--to ${to}`;
+  const line = ['mokv', command, selection, target, whole && '--whole'].filter(Boolean).join(' ');
+  return keys ? line : commandAtRoot(place, line);
 }
 
 function formatDestination(

@@ -1,4 +1,5 @@
 import type { Item } from '../../../client/kv-api.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { Plan, PlannedChange } from '../files/plan.ts';
 
 /** A key's current and target state. Undefined means the key doesn't exist. */
@@ -81,4 +82,14 @@ function toPlannedChanges({ key, now: before, wanted }: RevertStep): PlannedChan
   if (wanted === undefined) return before ? [{ action: 'delete', key, before }] : [];
   const after = wanted.value;
   return [before ? { action: 'update', key, before, after } : { action: 'create', key, after }];
+}
+
+export function skippedKeysHint(keys: readonly SkippedKey[]): string {
+  const restore = "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
+  const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
+  return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
+}
+
+export function formatSkippedKey({ key, reason }: SkippedKey): string {
+  return `key ${quoted(key)} was not reverted because it ${reason}`;
 }

@@ -1,34 +1,21 @@
-import { rejectIfRestricted, singleKeyRange } from '../../../client/keys/key-range.ts';
-import { hasKey, peek } from '../../../client/keys/read-keys.ts';
+import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
-import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
-import { argument, flag, type OptionsOf } from '../../arguments/flags.ts';
+import { argument, flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
-import { candidateTrees, siblingError, siblingsFlag } from '../files/sibling-trees.ts';
+import { siblingHint, siblingsFlag } from '../files/tree-flags.ts';
 import { folderHint } from '../folder-hint.ts';
 import { parsePrefixSelection } from '../key-selection.ts';
-import { checkRemainder } from './remainder.ts';
-import { describeScope, type Reversal, type Scope, suggestCommand } from './reversal.ts';
-import {
-  formatSkippedKey,
-  type PreparedRevert,
-  printExplanation,
-  revertSchema,
-  skippedKeysHint,
-  toJsonDetails,
-} from './revert-output.ts';
-import { planReversal } from './revert-plan.ts';
-import { type Cluster, RevisionLog } from './revision-log.ts';
-import { rewind } from './rewind.ts';
-import { undo, undoFlags } from './undo.ts';
+import { prepareRevert } from './prepare-revert.ts';
+import type { Scope } from './reversal.ts';
+import { printExplanation, revertSchema, suggestCommand, toJsonDetails } from './revert-output.ts';
 
 const flags = [
   flag('--prefix [prefix]', 'select all keys with this prefix'),
@@ -37,7 +24,8 @@ const flags = [
     "target revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'",
     parseRevisionOrTime,
   ),
-  ...undoFlags,
+  flag('--undo <n>', 'undo the changes made in revision n', parseWholeNumber).conflicts('to'),
+  flag('--whole', 'also undo all other revisions written by the same command').conflicts('to'),
   flag('--force', 'allow discarding later changes or partially undoing a rename'),
   siblingsFlag,
   ifRevFlag,
@@ -65,10 +53,12 @@ and reported on stderr.`,
 
 async function revert(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
-  const scope = { ...parseScope(argument, options), folder: run.folder };
+  const scope = parseScope(argument, options);
   if (!options.dryRun) requireConfirmable(run, 'revert');
+  const suggest = suggestCommand.bind(undefined, run);
+  const request = { ...options, siblingHint: siblingHint(run, 'revert') };
   const prepared = await withTransferClient(run, (client, call) =>
-    prepare({ client, call }, scope, options).catch(async (error: unknown) => {
+    prepareRevert({ client, call, suggest }, scope, request).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
       const rest = options.to === undefined ? '' : '--to WHEN';
       const hintRequest = { keys: [scope.key], command: 'revert --prefix', rest };
@@ -83,96 +73,11 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
       question: `Revert ${count(plan.changes.length, 'key')}?`,
       // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
       // be a partial write by this revert.
-      retryHint: `retry with: ${suggestCommand('revert', scope, reversal.flags)}${options.force ? ' --force' : ''}`,
+      retryHint: `retry with: ${suggest('revert', scope, reversal.target)}${options.force ? ' --force' : ''}`,
       explain: () => printExplanation(run, prepared),
       details: toJsonDetails(prepared),
     },
   );
-}
-
-/** Plans the revert, and throws if it could change more or less than the user expects. */
-async function prepare(
-  cluster: Cluster,
-  scope: Scope,
-  options: OptionsOf<typeof flags>,
-): Promise<PreparedRevert> {
-  const { to, ifRev, force = false } = options;
-  if (scope.key === undefined) await checkReadable(cluster, scope);
-  const reversal = await (to === undefined
-    ? undo(cluster, scope, options)
-    : rewind(cluster, scope, to));
-  if (ifRev !== undefined) await checkLastRevision(cluster, scope, reversal, ifRev);
-  const planned = planReversal(reversal.steps);
-  const {
-    plan,
-    skipped: [leftOut],
-    changedSince,
-  } = planned;
-  if (leftOut && scope.key !== undefined)
-    throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
-      hint: skippedKeysHint([leftOut]),
-    });
-  const prefix = scope.range.prefix ?? '';
-  const siblings = siblingError(scope, options, 'revert', {
-    prefix,
-    affected: plan.changes.map(({ key }) => key),
-    intended: await existingTrees(cluster, prefix, reversal),
-  });
-  if (siblings) throw siblings;
-  if (changedSince.length > 0 && !force) {
-    const keys = formatKeySamples(changedSince);
-    throw new MokvError(
-      'CONDITION_FAILED',
-      `cannot ${reversal.description} without discarding later changes to ${keys}`,
-      {
-        hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
-      },
-    );
-  }
-  const remainder = await checkRemainder(cluster, { scope, reversal, plan, force });
-  return { ...planned, scope, reversal, remainder };
-}
-
-async function checkReadable({ client, call }: Cluster, { range }: Scope): Promise<void> {
-  const hint = 'specify a key, or a --prefix that you have full read access to';
-  await peek(client, range, {
-    ...call,
-    ...rejectIfRestricted(range, 'the revert could be incomplete', hint),
-  });
-}
-
-async function checkLastRevision(
-  cluster: Cluster,
-  scope: Scope,
-  { steps }: Reversal,
-  expected: number,
-): Promise<void> {
-  const last =
-    steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
-  if (last === expected) return;
-  const message = `the last change to ${describeScope(scope)} was not at revision ${expected}`;
-  throw new MokvError('CONDITION_FAILED', message, {
-    hint: "run 'mokv history KEY' to see the last change",
-  });
-}
-
-/**
- * Resolves a prefix with no trailing separator to the folder that the user probably meant, e.g. `app/` for `app`. The
- * folder must contain keys either now or after the revert.
- */
-async function existingTrees(
-  { client, call }: Cluster,
-  prefix: string,
-  { steps }: Reversal,
-): Promise<string[]> {
-  for (const tree of candidateTrees(prefix)) {
-    if (
-      steps.some(({ key }) => key.startsWith(tree)) ||
-      (await hasKey(client, { prefix: tree }, call))
-    )
-      return [tree];
-  }
-  return [];
 }
 
 function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): Scope {

@@ -1,17 +1,6 @@
 import { extractChanges, type KeyChange } from '../../../client/keys/key-changes.ts';
-import type {
-  Author,
-  CallOptions,
-  HistoryOptions,
-  KeyRange,
-  LeasedSpans,
-} from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
-
-export interface Cluster {
-  readonly client: KvClient;
-  readonly call: CallOptions;
-}
+import type { Author, HistoryOptions, KeyRange, LeasedSpans } from '../../../client/kv-api.ts';
+import type { Cluster } from '../files/context.ts';
 
 /** The changes that one revision made within a range. */
 export interface Revision {
@@ -27,7 +16,7 @@ export class RevisionLog implements AsyncIterable<Revision> {
   /** Whether the user's permissions may hide changes. */
   isRestricted = false;
   leased: LeasedSpans | undefined;
-  readonly #client: KvClient;
+  readonly #client: Cluster['client'];
   readonly #range: KeyRange;
   readonly #options: HistoryOptions;
 

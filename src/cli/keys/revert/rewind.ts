@@ -1,13 +1,14 @@
 import { type RevisionOrTime, readAsOf } from '../../../client/keys/read-keys.ts';
 import type { KeyRange } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import type { Cluster } from '../files/context.ts';
 import { readRangeItems } from './past-items.ts';
 import { accountForLeases } from './past-leases.ts';
 import { type Destination, describeScope, type Reversal, type Scope } from './reversal.ts';
-import { type Cluster, RevisionLog } from './revision-log.ts';
+import { RevisionLog } from './revision-log.ts';
 
 /**
- * Computes the key states to restore for `revert --to`. Throws COMPACTED unless every key's state at the target
+ * Computes the key states at a past revision or time. Throws COMPACTED unless every key's state at the target
  * revision is still available.
  */
 export async function rewind(
@@ -34,7 +35,7 @@ export async function rewind(
     ...(await accountForLeases(cluster, scope.range, target, steps)),
     destination: await resolveDestination(cluster, scope.range, revision),
     description: `revert to revision ${revision}`,
-    flags: `--to ${revision}`,
+    target: { to: revision },
     undone: [],
   };
 }

@@ -5,18 +5,19 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
+import type { Cluster } from '../files/context.ts';
 import { readItems } from '../files/read-items.ts';
 import { isInHistory, readRangeItems } from './past-items.ts';
 import {
   describeScope,
   type Reversal,
+  type RevertContext,
   type Scope,
-  suggestCommand,
+  type UndoTarget,
   type Warning,
 } from './reversal.ts';
 import { haveSameValue, isPermanent, type RevertStep } from './revert-plan.ts';
-import { actionIdOf, type Cluster, type Revision, RevisionLog } from './revision-log.ts';
+import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
 
 const limits = {
   /**
@@ -25,11 +26,6 @@ const limits = {
    */
   partGapMs: 30_000,
 } as const;
-
-export const undoFlags = [
-  flag('--undo <n>', 'undo the changes made in revision n', parseWholeNumber).conflicts('to'),
-  flag('--whole', 'also undo all other revisions written by the same command').conflicts('to'),
-];
 
 /**
  * One of the revisions written by the command being undone. It is the starting point for finding the command's other
@@ -41,52 +37,52 @@ interface Anchor {
 }
 
 /**
- * Computes the key states to restore in order to undo a change: the revision given by --undo, or the last change by
- * default. Throws if any part of that change has been compacted.
+ * Computes the key states to restore in order to undo a change: the given revision, or the last change by default.
+ * Throws if any part of that change has been compacted.
  */
 export async function undo(
-  cluster: Cluster,
+  context: RevertContext,
   scope: Scope,
-  options: OptionsOf<typeof undoFlags>,
+  options: UndoTarget,
 ): Promise<Reversal> {
-  const { anchor, warnings } = await findAnchor(cluster, scope, options);
+  const { anchor, warnings } = await findAnchor(context, scope, options);
   const isWhole = options.whole ?? (options.undo ?? scope.key) === undefined;
-  const undone = anchor ? await findRevisions(cluster, scope, anchor, isWhole) : [];
+  const undone = anchor ? await findRevisions(context, scope, anchor, isWhole) : [];
   const [first] = undone;
-  if (first === undefined) throw await noChangeError(cluster, scope, options.undo);
+  if (first === undefined) throw await noChangeError(context, scope, options.undo);
   const last = undone.at(-1) ?? first;
   // A change with no previous value normally created the key, so undoing it deletes the key. However, a key restored
   // from a snapshot has no previous value either. To avoid deleting such a key, verify that the state before the change
   // can still be read.
   if (!(scope.key && first.changes[0]?.previous))
-    await checkHistoryAvailable(cluster, scope, first.revision, last.revision);
+    await checkHistoryAvailable(context, scope, first.revision, last.revision);
   const isSingleRevision = first === last;
   return {
-    steps: await buildSteps(cluster, scope, undone, first.revision - 1),
+    steps: await buildSteps(context, scope, undone, first.revision - 1),
     destination: { revision: first.revision - 1, timeMs: first.author?.timeMs, relation: 'before' },
     description: isSingleRevision
       ? `undo revision ${last.revision}`
       : `undo revisions ${first.revision} to ${last.revision}`,
-    flags: `--undo ${last.revision}${isSingleRevision ? '' : ' --whole'}`,
+    target: { undo: last.revision, whole: !isSingleRevision },
     undone,
-    warnings: [...warnings, ...resumedRenameWarning(scope, undone)],
+    warnings: [...warnings, ...resumedRenameWarning(context, scope, undone)],
   };
 }
 
 async function findAnchor(
-  cluster: Cluster,
+  context: RevertContext,
   scope: Scope,
-  { undo: revision, whole }: OptionsOf<typeof undoFlags>,
+  { undo: revision, whole }: UndoTarget,
 ): Promise<Anchor> {
   if (revision === undefined) {
-    const log = new RevisionLog(cluster, scope.range);
-    return scope.key ? { anchor: await log.last(), warnings: [] } : lastPermanentChange(log, scope);
+    if (!scope.key) return lastPermanentChange(context, scope);
+    return { anchor: await new RevisionLog(context, scope.range).last(), warnings: [] };
   }
-  const own = await new RevisionLog(cluster, scope.range, revision).first();
+  const own = await new RevisionLog(context, scope.range, revision).first();
   if (own?.revision === revision) return { anchor: own, warnings: [] };
-  // The --undo revision changed none of the selected keys, but other revisions written by the same command may have
-  // changed them. With --whole, read the --undo revision without a key filter to get the command's changeset ID.
-  const other = whole ? await new RevisionLog(cluster, {}, revision).first() : undefined;
+  // The given revision changed none of the selected keys, but other revisions written by the same command may have
+  // changed them. With `whole`, read the revision without a key filter to get the command's changeset ID.
+  const other = whole ? await new RevisionLog(context, {}, revision).first() : undefined;
   const isPart = other?.revision === revision && other.author?.changeset !== undefined;
   return { anchor: isPart ? other : undefined, warnings: [] };
 }
@@ -95,11 +91,11 @@ async function findAnchor(
  * Finds the last change to a key without a lease or TTL. Locks and heartbeats change constantly and aren't what the
  * user wants to undo.
  */
-async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anchor> {
+async function lastPermanentChange(context: RevertContext, scope: Scope): Promise<Anchor> {
   let anchor: Revision | undefined;
   let seriesStart = 0;
   let skipped = 0;
-  for await (const next of log) {
+  for await (const next of new RevisionLog(context, scope.range)) {
     skipped += 1;
     if (!next.changes.some(({ item, previous }) => isPermanent(item) || isPermanent(previous)))
       continue;
@@ -112,8 +108,13 @@ async function lastPermanentChange(log: RevisionLog, scope: Scope): Promise<Anch
       message: `skipping ${count(skipped, 'later revision')} that changed only keys with a lease or TTL`,
     });
   }
-  if (anchor && seriesStart < anchor.revision)
-    warnings.push(seriesWarning(scope, seriesStart, anchor.revision));
+  if (anchor && seriesStart < anchor.revision) {
+    const command = context.suggest('revert', scope, { to: seriesStart - 1 });
+    warnings.push({
+      message: `revision ${anchor.revision} may be the last of several written by one command, starting at revision ${seriesStart} or earlier`,
+      hint: seriesStart > 1 ? `to also undo the earlier revisions: ${command}` : undefined,
+    });
+  }
   return { anchor, warnings };
 }
 
@@ -131,21 +132,15 @@ function isLikelyContinuation(
   return Math.abs(later.timeMs - earlier.timeMs) <= (isFull ? limits.partGapMs : 0);
 }
 
-function seriesWarning(scope: Scope, start: number, last: number): Warning {
-  return {
-    message: `revision ${last} may be the last of several written by one command, starting at revision ${start} or earlier`,
-    hint:
-      start > 1
-        ? `to also undo the earlier revisions: ${suggestCommand('revert', scope, `--to ${start - 1}`)}`
-        : undefined,
-  };
-}
-
 /**
  * Warns if the command being undone appears to have resumed an interrupted rename, because the revert won't undo the
  * interrupted run. A resumed rename is recognizable because it rewrites newly created keys with the same values.
  */
-function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warning[] {
+function resumedRenameWarning(
+  context: RevertContext,
+  scope: Scope,
+  undone: readonly Revision[],
+): Warning[] {
   const changes = undone.flatMap((one) => one.changes);
   const deletions = changes.filter(({ type }) => type === 'delete');
   const earlier = changes.find(
@@ -159,13 +154,13 @@ function resumedRenameWarning(scope: Scope, undone: readonly Revision[]): Warnin
   return [
     {
       message: `the command may have resumed an interrupted rename at revision ${earlier}, which will not be undone`,
-      hint: `to undo the earlier rename afterward: ${suggestCommand('revert', scope, `--undo ${earlier} --whole`)}`,
+      hint: `to undo the earlier rename afterward: ${context.suggest('revert', scope, { undo: earlier, whole: true })}`,
     },
   ];
 }
 
 async function findRevisions(
-  cluster: Cluster,
+  context: RevertContext,
   scope: Scope,
   anchor: Revision,
   isWhole: boolean,
@@ -173,17 +168,17 @@ async function findRevisions(
   const changeset = anchor.author?.changeset;
   if (!isWhole || changeset === undefined) return [anchor];
   const from = Math.min(baseRevisionOf(changeset) + 1, anchor.revision);
-  const log = new RevisionLog(cluster, scope.range, from);
+  const log = new RevisionLog(context, scope.range, from);
   const parts: Revision[] = [];
   for await (const revision of log)
     if (actionIdOf(revision) === actionIdOf(anchor)) parts.push(revision);
   if (log.completeFrom <= from) {
     // Verify that history is available from the start of the changeset. After compaction, the versions kept by
     // retention rules may omit one of its revisions entirely.
-    await checkHistoryAvailable(cluster, scope, from, from - 1);
+    await checkHistoryAvailable(context, scope, from, from - 1);
     return parts;
   }
-  const rest = suggestCommand('revert', scope, `--to ${log.completeFrom - 1}`);
+  const rest = context.suggest('revert', scope, { to: log.completeFrom - 1 });
   throw new MokvError(
     'COMPACTED',
     `revision ${anchor.revision} is part of a command that began at revision ${from}, ` +
@@ -204,15 +199,15 @@ function isNamed({ key, range }: Scope): boolean {
 }
 
 async function noChangeError(
-  cluster: Cluster,
+  context: RevertContext,
   scope: Scope,
   revision: number | undefined,
 ): Promise<MokvError> {
-  if (revision) await checkHistoryAvailable(cluster, scope, revision, revision);
+  if (revision) await checkHistoryAvailable(context, scope, revision, revision);
   const message = `no revertible change found for ${describeScope(scope)}${revision ? ` at revision ${revision}` : ''}`;
   const hint = scope.key?.endsWith('/')
-    ? `to revert all keys under this prefix: ${suggestCommand('revert', { range: { prefix: scope.key }, folder: scope.folder })}`
-    : `to see the available history: ${suggestCommand('history', scope, isNamed(scope) ? '' : "--match '*'")}`;
+    ? `to revert all keys under this prefix: ${context.suggest('revert', { range: { prefix: scope.key } })}`
+    : `to see the available history: ${context.suggest('history', scope)}`;
   return new MokvError('NOT_FOUND', message, { hint });
 }
 
@@ -247,7 +242,7 @@ async function checkHistoryAvailable(
 }
 
 async function buildSteps(
-  cluster: Cluster,
+  context: RevertContext,
   scope: Scope,
   undone: readonly Revision[],
   before: number,
@@ -256,10 +251,10 @@ async function buildSteps(
   // Group the changes by key, because one command may write a key more than once.
   const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
   const keys = [...byKey.keys()].filter((key) => typeof key === 'string');
-  const present = await readItems(cluster.client, keys, cluster.call);
+  const present = await readItems(context, keys);
   const retained = all.every(({ previous }) => previous)
     ? undefined
-    : await retainedItems(cluster, scope, before);
+    : await retainedItems(context, scope, before);
   return [...byKey.values()].flatMap((changes) => {
     const [first, ...later] = changes;
     if (first === undefined) return [];
@@ -286,10 +281,10 @@ async function buildSteps(
  * wrote the key twice, e.g. a delete followed by a set.
  */
 async function retainedItems(
-  cluster: Cluster,
+  context: RevertContext,
   { range }: Scope,
   revision: number,
 ): Promise<Map<string, Item> | undefined> {
-  if (await isInHistory(cluster, range, revision)) return undefined;
-  return readRangeItems(cluster.client, range, { ...cluster.call, revision, kept: true });
+  if (await isInHistory(context, range, revision)) return undefined;
+  return readRangeItems(context.client, range, { ...context.call, revision, kept: true });
 }

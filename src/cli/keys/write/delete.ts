@@ -11,7 +11,7 @@ import { argument, flag } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
-import { resolveTree } from '../files/compare-trees.ts';
+import { resolveTree } from '../files/tree-flags.ts';
 import {
   emptySelectionError,
   matchFlags,

@@ -2,7 +2,7 @@ import type { CallOptions, ItemRead, Transaction } from '../../../client/kv-api.
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { isAtRevision } from '../../arguments/write-options.ts';
+import { isAtRevision } from '../files/plan.ts';
 
 const limits = {
   /** Maximum attempts when the source keeps changing between the read and the transaction. */

@@ -13,9 +13,10 @@ import {
   type ConfigLoader,
   loadExplicitConfig,
 } from '../../../node/start/joining/joiner-config.ts';
+import { readLineBatches } from '../../../shared/files/input.ts';
 import { parseEnvelope } from '../../../shared/text/envelope.ts';
 import { invitationPrefix } from '../../../shared/text/secret-text.ts';
-import { readDocument, readLineBatches } from '../../arguments/read-input.ts';
+import { openInput, readDocument } from '../../arguments/read-input.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { printWarning, writeLines } from '../../output/output.ts';
 import { withStatusLine } from '../../output/progress.ts';
@@ -123,7 +124,7 @@ async function readToken(
 async function readPasted(run: LocalRun): Promise<string> {
   await writeLines(run.stderr, ['Paste the invitation, followed by an empty line:']);
   let text = '';
-  for await (const lines of readLineBatches(run, '-')) {
+  for await (const lines of readLineBatches(openInput(run, '-'))) {
     text += lines.join('');
     if (/\n\s*\n$/.test(text) || Buffer.isBuffer(parseEnvelope(invitationPrefix, text))) break;
   }
