@@ -4,6 +4,7 @@ import { checkKey } from '../../shared/keys/check-key.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { resolvePath, splitPath } from '../../terminal/key-path.ts';
+import { treePrefix } from '../../trees/tree-prefix.ts';
 import { wantsJson } from '../arguments/argv.ts';
 import { placeholderOf } from '../arguments/flags.ts';
 import {
@@ -16,7 +17,6 @@ import {
   withOptions,
 } from '../command-context.ts';
 import { checkFolderIsKnown, checkPath } from '../keys/check-path.ts';
-import { treePrefix } from '../keys/files/read-tree.ts';
 import { commandAtRoot, type FolderContext } from '../keys/key-to-paste.ts';
 import { writeLines } from '../output/output.ts';
 

@@ -9,7 +9,7 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../command-context.ts';
-import { diffLines } from '../../keys/files/diff-lines.ts';
+import { diffLines } from '../../output/diff-lines.ts';
 import { isJson, printData, printWarning, write, writeLines } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import {

@@ -6,7 +6,7 @@ import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confi
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
-import { diffLines } from '../../keys/files/diff-lines.ts';
+import { diffLines } from '../../output/diff-lines.ts';
 import { isJson, printWarning, writeLines } from '../../output/output.ts';
 import {
   callEach,

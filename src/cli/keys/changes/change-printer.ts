@@ -1,11 +1,11 @@
 import type { KeyChange } from '../../../client/keys/key-changes.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { plain, textOf } from '../../../terminal/styled-text.ts';
+import type { PlannedChange } from '../../../trees/plan/plan.ts';
 import { type LocalRun, withOptions } from '../../command-context.ts';
 import { isJson } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
 import { renderValue } from '../../output/value-output.ts';
-import type { PlannedChange } from '../files/plan.ts';
 import { printPlan } from '../files/plan-output.ts';
 import { isHumanOutput, type RecordOptions, RecordPrinter } from '../record-printer.ts';
 import { toChangeRecord } from './change-output.ts';

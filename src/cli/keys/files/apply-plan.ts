@@ -1,14 +1,14 @@
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
+import { type Plan, type PlannedChange, splitPlan } from '../../../trees/plan/plan.ts';
+import { needsProbe, probeKeysMax, writeParts } from '../../../trees/plan/write-plan.ts';
 import { confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
-import { type Plan, type PlannedChange, splitPlan } from './plan.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
 import { withTreeContext } from './tree-context.ts';
-import { needsProbe, probeKeysMax, writeParts } from './write-plan.ts';
 
 export const applyFlags = [
   noteFlag,

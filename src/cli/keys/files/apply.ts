@@ -1,11 +1,11 @@
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import type { Plan } from '../../../trees/plan/plan.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
 import { applyFlags, applyPlan } from './apply-plan.ts';
-import type { Plan } from './plan.ts';
 import { outcomeSchema } from './plan-output.ts';
 import { checkPrune, planFlags, planHelp, planPath } from './plan-path.ts';
 

@@ -1,12 +1,12 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
+import { compareTrees, readSource } from '../../../trees/plan/compare-trees.ts';
+import type { PlannedChange } from '../../../trees/plan/plan.ts';
+import type { FilePlan } from '../../../trees/plan/plan-file.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult, printWarning } from '../../output/output.ts';
-import { compareTrees, readSource } from './compare-trees.ts';
-import type { FilePlan } from './file-plan.ts';
-import type { PlannedChange } from './plan.ts';
 import { countChanges, formatSummary, printPlan } from './plan-output.ts';
 import { planFlags, planHelp, planPath } from './plan-path.ts';
 import { withTreeContext } from './tree-context.ts';

@@ -6,6 +6,12 @@ import { metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { keepNamesHint } from '../../../shared/keys/variable-names.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
+import { noteKeys } from '../../../trees/context.ts';
+import { formatEnv } from '../../../trees/formats/env-file.ts';
+import { formatYaml } from '../../../trees/formats/format-yaml.ts';
+import { readKeyNames, readNamedKeys } from '../../../trees/formats/read-go-keys.ts';
+import { filterExpiring, withoutLeased } from '../../../trees/read-items.ts';
+import { endsMidSegment } from '../../../trees/tree-prefix.ts';
 import { asOfFlags } from '../../arguments/as-of-options.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
@@ -27,13 +33,7 @@ import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
 import { keysUnavailableError } from '../read/list-entries.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { SkippedKeys } from '../skipped-keys.ts';
-import { noteKeys } from './context.ts';
-import { formatEnv } from './env-file.ts';
-import { readKeyNames, readNamedKeys } from './named-keys.ts';
-import { filterExpiring, withoutLeased } from './read-items.ts';
-import { endsMidSegment } from './read-tree.ts';
 import { reporterOf } from './tree-context.ts';
-import { formatYaml } from './yaml-tree.ts';
 
 const flags = [
   ...selectionFlags('key prefix (alternative to the argument)'),

@@ -1,20 +1,20 @@
+import { inChangeset } from '../../../client/keys/changeset.ts';
 import type { ImportedItem, ImportResult } from '../../../client/kv-api.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
+import { exportFormats, isConfigFileName } from '../../../trees/formats/file-format.ts';
+import { readJsonRecords } from '../../../trees/formats/json-records.ts';
+import { ExportReader } from '../../../trees/formats/read-export.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
-import { readJsonRecords } from '../../arguments/json-records.ts';
 import { openInput } from '../../arguments/read-input.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
-import { inChangeset } from '../changeset.ts';
 import { keyToPaste } from '../key-to-paste.ts';
-import { exportFormats, isConfigFileName } from './file-format.ts';
-import { ExportReader } from './read-export.ts';
 
 const flags = [
   flag('--prefix <prefix>', 'prefix to prepend to every key'),

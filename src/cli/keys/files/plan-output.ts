@@ -3,12 +3,12 @@ import { commonPrefixLength } from '../../../shared/text/common-prefix.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { jsonText, quoted } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
+import type { Plan, PlannedChange } from '../../../trees/plan/plan.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { colorLevel, loadChalk } from '../../output/color.ts';
+import { diffLines } from '../../output/diff-lines.ts';
 import { isJson, printResult, writeRaw } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
-import { diffLines } from './diff-lines.ts';
-import type { Plan, PlannedChange } from './plan.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;
 const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {

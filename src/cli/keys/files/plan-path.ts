@@ -1,13 +1,13 @@
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
+import { documentFormats, exportFormats } from '../../../trees/formats/file-format.ts';
+import { readDesired } from '../../../trees/formats/read-desired.ts';
+import { type FilePlan, planFile } from '../../../trees/plan/plan-file.ts';
 import { flag, type OptionsOf, repeatable } from '../../arguments/flags.ts';
 import { openInput } from '../../arguments/read-input.ts';
 import type { Run } from '../../command-context.ts';
 import { printWarning, writeLines } from '../../output/output.ts';
-import { readDesired } from './desired-values.ts';
-import { documentFormats, exportFormats } from './file-format.ts';
-import { type FilePlan, planFile } from './file-plan.ts';
 import { withTreeContext } from './tree-context.ts';
 import { replaceListsFlag, siblingHint, siblingsFlag } from './tree-flags.ts';
 

@@ -1,8 +1,8 @@
+import type { Reporter, TreeContext } from '../../../trees/context.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../command-context.ts';
 import { formatStderrMessage, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
-import type { Reporter, TreeContext } from './context.ts';
 
 /** Connects the tree engine to the cluster that the flags select, and to stderr. */
 export function withTreeContext<Result>(

@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import { variableName } from '../../../shared/keys/variable-names.ts';
-import { readDesired } from './desired-values.ts';
-import { formatEnv } from './env-file.ts';
-import { formatYaml } from './yaml-tree.ts';
+import { formatEnv } from '../../../trees/formats/env-file.ts';
+import { formatYaml } from '../../../trees/formats/format-yaml.ts';
+import { readDesired } from '../../../trees/formats/read-desired.ts';
 
 async function valuesIn(stdin: string | Buffer): Promise<ReadonlyMap<string, Uint8Array>> {
   return (await readDesired({ name: 'stdin', chunks: [stdin] }, { prefix: 'p/' })).values;

@@ -1,11 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { Tree } from '../../../trees/plan/compare-trees.ts';
+import { treePrefix } from '../../../trees/tree-prefix.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { type Run, withOptions } from '../../command-context.ts';
 import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
-import type { Tree } from './compare-trees.ts';
-import { treePrefix } from './read-tree.ts';
 
 export const replaceListsFlag = flag(
   '--replace-lists',

@@ -3,12 +3,12 @@ import type { RangeOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
+import { treePrefix } from '../../../trees/tree-prefix.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
-import { treePrefix } from '../files/read-tree.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
 import { findFolder, folderArgument, folderNotFound, resolveTarget } from './find-folder.ts';
 

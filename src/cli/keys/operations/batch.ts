@@ -1,3 +1,4 @@
+import { inChangeset } from '../../../client/keys/changeset.ts';
 import type { CallOptions, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -21,7 +22,6 @@ import {
   printNote,
   write,
 } from '../../output/output.ts';
-import { inChangeset } from '../changeset.ts';
 import { isMarker, setMarker } from './marker-keys.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 

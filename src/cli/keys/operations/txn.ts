@@ -87,7 +87,7 @@ async function warnAboutNoOps(
 async function readTransaction(run: Run, file: string | undefined): Promise<AnyTransaction> {
   const text = await readDocument(run, file);
   const [{ parseYaml }, { parseTransaction }] = await Promise.all([
-    import('../../arguments/parse-yaml.ts'),
+    import('../../../trees/formats/parse-yaml.ts'),
     import('./parse-operation.ts'),
   ]);
   const { value, notes } = parseYaml(text, 'the transaction');

@@ -2,14 +2,18 @@ import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
+import {
+  formatSkippedKey,
+  isUntouched,
+  skippedKeysHint,
+} from '../../../trees/revert/plan-reversal.ts';
+import type { PreparedRevert } from '../../../trees/revert/prepare-revert.ts';
+import type { Destination, RevertTarget, Scope } from '../../../trees/revert/reversal.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { formatStderrMessage, printNote, printWarning, write } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 import { outcomeSchema } from '../files/plan-output.ts';
 import { commandAtRoot, type FolderContext, keyToPaste } from '../key-to-paste.ts';
-import type { PreparedRevert } from './prepare-revert.ts';
-import type { Destination, RevertTarget, Scope } from './reversal.ts';
-import { formatSkippedKey, isUntouched, skippedKeysHint } from './revert-plan.ts';
 
 /** Prints the target revision and any skipped keys to stderr, and explains an empty plan. */
 export async function printExplanation(

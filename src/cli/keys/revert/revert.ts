@@ -3,6 +3,8 @@ import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import { prepareRevert } from '../../../trees/revert/prepare-revert.ts';
+import type { Scope } from '../../../trees/revert/reversal.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
@@ -13,8 +15,6 @@ import { applyFlags, applyPlan } from '../files/apply-plan.ts';
 import { siblingHint, siblingsFlag } from '../files/tree-flags.ts';
 import { folderHint } from '../folder-hint.ts';
 import { parsePrefixSelection } from '../key-selection.ts';
-import { prepareRevert } from './prepare-revert.ts';
-import type { Scope } from './reversal.ts';
 import { printExplanation, revertSchema, suggestCommand, toJsonDetails } from './revert-output.ts';
 
 const flags = [

@@ -1,3 +1,4 @@
+import { inChangeset } from '../../../client/keys/changeset.ts';
 import type { MatchOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -10,7 +11,6 @@ import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import type { Run } from '../../command-context.ts';
 import { createProgress } from '../../output/progress.ts';
-import { inChangeset } from '../changeset.ts';
 import { describeSelection, type Selection } from '../key-selection.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 

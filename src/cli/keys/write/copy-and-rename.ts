@@ -2,6 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { type Move, moveKey } from '../../../trees/plan/move-key.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { formatWriteResult } from '../../arguments/write-options.ts';
@@ -12,7 +13,6 @@ import { outcomeSchema } from '../files/plan-output.ts';
 import { rejectTreeFlags } from '../files/tree-flags.ts';
 import { folderHint } from '../folder-hint.ts';
 import { keyToPaste } from '../key-to-paste.ts';
-import { type Move, moveKey } from './move-key.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
 
 const treeHelp = `With -r, prints a plan, prompts before replacing or deleting keys, and fails if any of them is

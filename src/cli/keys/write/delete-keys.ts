@@ -1,3 +1,4 @@
+import { inChangeset } from '../../../client/keys/changeset.ts';
 import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { printNote, printResult, type Result } from '../../output/output.ts';
-import { inChangeset } from '../changeset.ts';
 import { folderCandidates, folderHint, showsHints } from '../folder-hint.ts';
 import { isInteractiveRun, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';

@@ -3,17 +3,22 @@ import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { noteKeys } from '../../../trees/context.ts';
+import type { Plan, PlannedChange } from '../../../trees/plan/plan.ts';
+import {
+  type CopyOptions,
+  noteNewKeys,
+  planCopy,
+  readCopySource,
+} from '../../../trees/plan/plan-copy.ts';
+import { filterExpiring } from '../../../trees/read-items.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
-import { noteKeys } from '../files/context.ts';
-import type { Plan, PlannedChange } from '../files/plan.ts';
-import { type CopyOptions, noteNewKeys, planCopy, readCopySource } from '../files/plan-copy.ts';
 import { countChanges } from '../files/plan-output.ts';
-import { filterExpiring } from '../files/read-items.ts';
 import { reporterOf, withTreeContext } from '../files/tree-context.ts';
 import { replaceListsFlag, resolveTree, type Side, treeFlags } from '../files/tree-flags.ts';
 

@@ -1,0 +1,17 @@
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import type { CallOptions, NoteOptions } from '../kv-api.ts';
+import type { KvClient } from '../kv-client.ts';
+
+/**
+ * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
+ * Returns `call` unchanged if the server has no changesets (0.3 and earlier) or denies permission. A denial is ignored
+ * because the caller's write will fail with a more specific error.
+ */
+export async function inChangeset(
+  client: KvClient,
+  call: CallOptions,
+): Promise<CallOptions & NoteOptions> {
+  const id = await orFailure(client.newChangeset(call), ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
+  return id instanceof MokvError ? call : { ...call, changeset: id };
+}

@@ -1,0 +1,42 @@
+import { describeRestriction } from '../client/keys/key-range.ts';
+import type { CallOptions, Item, KeyRange, RestrictionListener } from '../client/kv-api.ts';
+import type { KvClient } from '../client/kv-client.ts';
+import { formatKeyCount } from '../shared/keys/key-samples.ts';
+
+export interface Cluster {
+  readonly client: KvClient;
+  /** The signal and timeouts for every request. */
+  readonly call: CallOptions;
+}
+
+export interface Reporter {
+  /** Reports a detail that the user may choose to hide. */
+  note(message: string, hint?: string): Promise<void>;
+  /** Reports that a result may be incomplete or wrong, which must never be hidden. */
+  warn(message: string, hint?: string): void;
+  /** Called before `total` keys are written. */
+  progress(total: number): { add(keys: number): void; end(): void };
+}
+
+/** Everything that the engine needs from its caller, apart from the options of an operation. */
+export interface TreeContext extends Cluster {
+  readonly reporter: Reporter;
+}
+
+export async function noteKeys(
+  reporter: Reporter,
+  items: readonly Item[],
+  what: string,
+  hint?: string,
+): Promise<void> {
+  const keys = items.map(({ key }) => key);
+  if (keys.length > 0) await reporter.note(`${formatKeyCount(keys)} ${what}`, hint);
+}
+
+export function reportIfRestricted(
+  reporter: Reporter,
+  range: KeyRange,
+  consequence: string,
+): RestrictionListener {
+  return { onRestricted: () => reporter.warn(describeRestriction(range, consequence)) };
+}

@@ -1,0 +1,190 @@
+import { isUtf8 } from 'node:buffer';
+import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { malformedInputError } from '../../shared/failures.ts';
+import { positionAt } from '../../shared/formats/text.ts';
+import {
+  byVariableName,
+  describeRenamed,
+  variableName,
+  verbatimName,
+} from '../../shared/keys/variable-names.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
+import type { FileContent } from './file-content.ts';
+import { envAssignment, type FileOptions } from './file-format.ts';
+import { Interpolator } from './interpolation.ts';
+
+/**
+ * Prefix of the comment that records a variable's original key, since `DB_HOST` could come from `db/host` or `db-host`.
+ */
+const keyComment = '# key: ';
+
+/** Formats keys as a .env file that a shell can also source. */
+export function formatEnv(
+  items: readonly Pick<Item, 'key' | 'value'>[],
+  prefix: string,
+  {
+    keepNames,
+    onRenamed,
+  }: { keepNames?: boolean | undefined; onRenamed?: (notice: string) => void } = {},
+): string {
+  const folders = items.filter((item) => isFolderKey(item, prefix));
+  const variables = items.filter((item) => !isFolderKey(item, prefix));
+  const named = byVariableName(variables, prefix, keepNames ? verbatimName : variableName);
+  const renamed = keepNames ? undefined : describeRenamed(named);
+  if (renamed !== undefined) onRenamed?.(renamed);
+  const lines = [...named].map(([name, { key, value }]) => {
+    const text = Buffer.from(value).toString();
+    if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `cannot write the value of ${quoted(key)} to a .env file`,
+        {
+          hint: 'the value is not UTF-8 or contains a NUL, CR or byte-order mark; use -o yaml instead',
+        },
+      );
+    }
+    const relative = key.slice(prefix.length);
+    return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${quoteEnvValue(text)}\n`;
+  });
+  return emptyKeyComments(folders, prefix) + lines.join('');
+}
+
+/** Values containing an apostrophe are double-quoted, because few .env parsers support the shell's `'\''` idiom. */
+function quoteEnvValue(text: string): string {
+  if (/^[\w.,/@%+:-]+(?<!:)$/.test(text)) return text;
+  return text.includes("'") ? `"${text.replaceAll(/["\\$`]/g, '\\$&')}"` : `'${text}'`;
+}
+
+export function readEnv(text: string, options: FileOptions, content: FileContent): void {
+  const interpolator = new Interpolator(options);
+  // If a variable is defined twice, the later value wins but keeps the key from the earlier `# key:` comment. This lets
+  // users append overrides to an exported file.
+  const variables = new Map<string, Variable>();
+  const reader = new EnvReader(text, interpolator, options.format === 'compose');
+  for (const variable of reader.variables()) {
+    const earlier = variables.get(variable.name);
+    const key = variable.key ?? earlier?.key;
+    for (const note of interpolator.takeNotes()) content.noteKey(key ?? variable.name, note);
+    if (earlier !== undefined) content.noteRepeated(key ?? variable.name);
+    content.checkCount(variables.set(variable.name, { ...variable, key }).size);
+  }
+  for (const variable of variables.values()) addVariable(content, variable);
+}
+
+function addVariable(content: FileContent, { name, key, value }: Variable): void {
+  if (key === undefined) content.variables.add(name);
+  if (value === undefined) content.skip(key ?? name, 'skipped: no value in the file or in --var');
+  else if (value === null) content.setBlank(key ?? name);
+  else content.set(key ?? name, value);
+}
+
+interface Variable {
+  readonly name: string;
+  /** The relative key from the preceding `# key:` comment, if any. */
+  readonly key: string | undefined;
+  /**
+   * Null for an unquoted empty value (`NAME=`). Undefined for a bare `NAME`, which Docker Compose would read from the
+   * environment.
+   */
+  readonly value: string | null | undefined;
+}
+
+/** Compose also accepts `NAME: value`, bare names, and more characters in names. */
+const composeAssignment = /^[ \t]*(?:export[ \t]+)?([\p{L}\w.[\]-]+)[ \t]*(?:[=:]|(?=\n|$))/u;
+
+/**
+ * A strict .env parser that rejects invalid lines. `dotenv` and Node's `parseEnv` silently skip such lines, so `apply
+ * --prune` would treat the keys on those lines as removed and delete them.
+ */
+class EnvReader {
+  readonly #text: string;
+  readonly #interpolator: Interpolator;
+  readonly #isCompose: boolean;
+  #rest: string;
+
+  constructor(text: string, interpolator: Interpolator, isCompose: boolean) {
+    this.#text = text.replaceAll('\r\n', '\n');
+    this.#rest = this.#text;
+    this.#interpolator = interpolator;
+    this.#isCompose = isCompose;
+  }
+
+  /** Throws USAGE with the line number on a syntax error. */
+  *variables(): Generator<Variable, void, void> {
+    let above = '';
+    while (this.#rest !== '') {
+      const comment = this.#takeLineEnd();
+      if (comment === undefined) yield this.#readVariable(above);
+      above = comment ?? '';
+    }
+  }
+
+  #readVariable(above: string): Variable {
+    const start = this.#text.length - this.#rest.length;
+    try {
+      const [head = '', name] =
+        this.#take(this.#isCompose ? composeAssignment : envAssignment) ?? [];
+      if (name === undefined) throw new Error('expected NAME=value');
+      const value = /[=:]$/.test(head) ? this.#readValue() : this.#interpolator.lookUp(name);
+      if (this.#takeLineEnd() === undefined)
+        throw new Error('unexpected text after the closing quote');
+      if (value !== undefined) this.#interpolator.define(name, value ?? '');
+      const key = above.startsWith(keyComment) ? above.slice(keyComment.length) : '';
+      return {
+        name,
+        value,
+        key: [variableName(key), verbatimName(key)].includes(name) ? key : undefined,
+      };
+    } catch (error) {
+      throw malformedInputError(`line ${positionAt(this.#text, start).line}`, error);
+    }
+  }
+
+  #readValue(): string | null {
+    if (!this.#take(/^[ \t]*(?=["'])/)) return this.#readBareValue() || null;
+    const isWrittenEmpty = /^(""|'')/.test(this.#rest);
+    return this.#readQuotedValue() || (isWrittenEmpty ? '' : null);
+  }
+
+  #readBareValue(): string {
+    const [written = ''] = this.#take(/^[^\n]*/) ?? [];
+    const text = written.replace(/[ \t]#.*/s, '').trim();
+    if (!this.#isCompose) {
+      const hint = 'use --format compose to treat the character as part of the value';
+      if (/^[`“”„‘’]/.test(text))
+        throw new MokvError('USAGE', `unsupported quote character: use ' or "`, { hint });
+      if (written.startsWith('#'))
+        throw new MokvError('USAGE', 'ambiguous # after =: it could start a value or a comment', {
+          hint,
+        });
+    }
+    return this.#interpolator.expand(text, 'bare');
+  }
+
+  /** Concatenates adjacent quoted parts, as in `'it'\''s'`. The Compose equivalent is `'it\'s'`. */
+  #readQuotedValue(): string {
+    const escaped = this.#isCompose ? this.#take(/^'([^'\\]*(?:\\.[^'\\]*)*)'/s)?.[1] : undefined;
+    if (escaped !== undefined) return escaped.replaceAll("\\'", "'");
+    let value = '';
+    while (/^(["']|\\')/.test(this.#rest)) {
+      const part = this.#take(/^(?:'([^']*)'|\\(')|"([^"\\]*(?:\\.[^"\\]*)*)")/s);
+      if (part === null) throw new Error('unterminated quote');
+      const [, single, apostrophe, double = ''] = part;
+      value += single ?? apostrophe ?? this.#interpolator.expand(double, 'quoted');
+    }
+    return value;
+  }
+
+  /** Consumes the end of the line and returns any trailing comment. Returns undefined if other text comes first. */
+  #takeLineEnd(): string | undefined {
+    return this.#take(/^[ \t]*(#[^\n]*)?(\n|$)/)?.[0].trim();
+  }
+
+  #take(pattern: RegExp): RegExpExecArray | null {
+    const match = pattern.exec(this.#rest);
+    if (match !== null) this.#rest = this.#rest.slice(match[0].length);
+    return match;
+  }
+}

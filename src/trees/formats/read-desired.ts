@@ -1,0 +1,111 @@
+import { stat } from 'node:fs/promises';
+import { MokvError } from '../../shared/errors.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
+import { rethrowFileError } from '../../shared/files/file-error.ts';
+import { type Input, readText } from '../../shared/files/input.ts';
+import { parseEmptyKeys } from './empty-keys.ts';
+import { readEnv } from './env-file.ts';
+import { FileContent } from './file-content.ts';
+import {
+  detectFileFormat,
+  detectFormat,
+  documentFormats,
+  exportFormats,
+  type FileFormat,
+  type FileOptions,
+} from './file-format.ts';
+import { type JsonRecord, readJsonRecords, splitJsonRecords } from './json-records.ts';
+import { readDirectory } from './read-directory.ts';
+
+/** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
+export async function readDesired(
+  input: Input,
+  options: FileOptions,
+  onSkipped?: (notice: string) => Promise<void>,
+): Promise<FileContent> {
+  const { name, path } = input;
+  const content = new FileContent(options.prefix ?? '', name);
+  if (path !== undefined && (await isDirectory(path))) {
+    checkOptions('directory', options);
+    await readDirectory(path, content, onSkipped);
+    return content;
+  }
+  const format = options.format ?? (await detectFileFormat(path ?? ''));
+  if (format !== undefined) checkOptions(format, options);
+  if (format === 'toml') {
+    const { readToml } = await import('./read-toml.ts');
+    await readToml(input, content);
+  } else if (format === 'properties') {
+    const { readProperties } = await import('./read-properties.ts');
+    await readProperties(input, options, content);
+  } else if (path !== undefined && isExport(format)) {
+    await readExport(readJsonRecords(input), options, content);
+  } else {
+    await parseText(await readText(input), name, options, content);
+  }
+  return content;
+}
+
+async function parseText(
+  text: string,
+  fileName: string,
+  options: FileOptions,
+  content: FileContent,
+): Promise<void> {
+  const format = options.format ?? detectFormat(fileName, text, content.notes);
+  checkOptions(format, options);
+  if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
+  const read =
+    format === 'env' || format === 'compose' ? readEnv : (await import('./read-yaml.ts')).readYaml;
+  for (const name of parseEmptyKeys(text))
+    if (name !== '' || options.prefix) content.setBlank(name);
+  try {
+    read(text, options, content);
+  } catch (error) {
+    if (!hasCode(error, 'USAGE') || error.hint !== undefined || options.format) throw error;
+    const others = [...documentFormats, ...exportFormats].filter((other) => other !== format);
+    throw wrapError(error, {
+      hint: `if the input is not ${format}, use --format ${others.join('|')}`,
+    });
+  }
+}
+
+function isExport(format: string | undefined): boolean {
+  return format === 'export' || exportFormats.some((one) => one === format);
+}
+
+/** Rejects options that don't apply to the format. Ignoring them would store values the user didn't intend. */
+function checkOptions(format: FileFormat | 'export' | 'directory', options: FileOptions): void {
+  const reject = (message: string): never => {
+    throw new MokvError('USAGE', message, {
+      hint: `the input is read as ${format}; omit the flag`,
+    });
+  };
+  if (options.format && format === 'directory') reject('--format applies only to files');
+  if (options.document && !['yaml', 'json', 'properties'].includes(format)) {
+    reject('--document applies only to YAML and .properties files');
+  }
+  if (options.var && (options.interpolate === false || !['env', 'compose'].includes(format))) {
+    reject('--var applies only to .env files and cannot be used with --no-interpolate');
+  }
+}
+
+async function isDirectory(path: string): Promise<boolean> {
+  return (await stat(path).catch(rethrowFileError('read', path))).isDirectory();
+}
+
+async function readExport(
+  records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
+  { format }: FileOptions,
+  content: FileContent,
+): Promise<void> {
+  const { ExportReader } = await import('./read-export.ts');
+  const reader = new ExportReader(exportFormats.find((one) => one === format));
+  for await (const { key, value, ttlMs } of reader.items(records)) {
+    if (ttlMs !== undefined) content.noteKey(key, 'TTL ignored; use import to preserve TTLs');
+    content.set(key, value);
+  }
+  reader.rejectBinaryKeys();
+  content.notes.push(...reader.notes());
+  content.isPartial = reader.isPartial;
+}

@@ -1,0 +1,116 @@
+import type { CallOptions, ItemRead, Transaction } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { isAtRevision } from './plan.ts';
+
+const limits = {
+  /** Maximum attempts when the source keeps changing between the read and the transaction. */
+  attemptsMax: 10,
+} as const;
+
+export interface Move {
+  readonly from: string;
+  readonly to: string;
+  /** True for a copy, false for a rename. */
+  readonly keepsSource: boolean;
+  /** Whether an existing destination key may be replaced. */
+  readonly overwrite: boolean;
+  /** The source's expected mod revision. If undefined, the current value is used. */
+  readonly revision?: number | undefined;
+  /** Whether the destination inherits the source's TTL and lease. Defaults to true for renames only. */
+  readonly keepsTtl?: boolean | undefined;
+}
+
+export interface MoveResult {
+  readonly revision: number;
+  /** False when a key was replaced. */
+  readonly created: boolean;
+  /** True if the source had a TTL or lease that wasn't carried over. */
+  readonly droppedTtl: boolean;
+}
+
+/**
+ * Copies or renames a key atomically. Throws NOT_FOUND if the source is missing, ALREADY_EXISTS if the destination
+ * exists, and CONDITION_FAILED if the source isn't at `revision`.
+ */
+export async function moveKey(
+  client: Pick<KvClient, 'get' | 'txn'>,
+  move: Move,
+  call: CallOptions = {},
+): Promise<MoveResult> {
+  const { from, to, keepsSource, keepsTtl = !keepsSource } = move;
+  if (from === to) throw new MokvError('USAGE', `source and destination are both ${quoted(to)}`);
+  for (let attempt = 0; attempt < limits.attemptsMax; attempt += 1) {
+    const source = await client.get(from, call);
+    if (move.revision !== undefined && move.revision !== source.modRevision) {
+      throw conflictError(from, `was last changed at revision ${source.modRevision}`);
+    }
+    const remainingMs = keepsTtl ? await readRemainingTtl(client, source, call) : undefined;
+    const transaction = buildTransaction({ ...source, remainingMs }, { ...move, keepsTtl });
+    const { succeeded, revision, results } = await client.txn(transaction, call);
+    const [first] = results;
+    if (succeeded) {
+      const created = first?.type === 'set' && first.created;
+      return { revision, created, droppedTtl: !keepsTtl && expires(source) };
+    }
+    if (first?.type === 'get') {
+      const hint = 'use --overwrite to replace it';
+      throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} already exists`, { hint });
+    }
+  }
+  throw conflictError(from, `was modified concurrently ${limits.attemptsMax} times`);
+}
+
+/**
+ * Reads the source key's remaining TTL. It uses a transaction so that the leader computes the TTL; a plain get could be
+ * served by a node with a skewed clock. Concurrent changes to the key are caught later, by the revision check in the
+ * copy or rename transaction.
+ */
+async function readRemainingTtl(
+  client: Pick<KvClient, 'txn'>,
+  source: ItemRead,
+  call: CallOptions,
+): Promise<number | undefined> {
+  if (source.expiresAtMs === undefined) return undefined;
+  const { key } = source;
+  const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
+  const { remainingMs } = result?.type === 'get' ? result : source;
+  if (remainingMs !== 0) return remainingMs;
+  throw expiredKeyError(key);
+}
+
+export function expiredKeyError(key: string): MokvError {
+  return new MokvError('CONDITION_FAILED', `${quoted(key)} has expired; no changes were applied`, {
+    hint: "if the key still exists, this machine's clock is ahead of the cluster's",
+  });
+}
+
+/**
+ * Builds the copy or rename transaction. If the comparisons succeed, its first operation writes the destination key. If
+ * they fail and `overwrite` is false, it reads that key so the caller can report whether it already exists.
+ */
+function buildTransaction(
+  source: ItemRead,
+  { from, to, keepsSource, overwrite, keepsTtl }: Move,
+): Transaction {
+  const set = {
+    type: 'set',
+    key: to,
+    value: source.value,
+    ...(keepsTtl && { leaseId: source.leaseId, ttlMs: source.remainingMs }),
+  } as const;
+  return {
+    compares: [isAtRevision(from, source.modRevision), ...(overwrite ? [] : [isAtRevision(to, 0)])],
+    success: keepsSource ? [set] : [set, { type: 'delete', key: from }],
+    failure: overwrite ? [] : [{ type: 'get', key: to }],
+  };
+}
+
+function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
+  return expiresAtMs !== undefined || leaseId !== 0;
+}
+
+function conflictError(key: string, how: string): MokvError {
+  return new MokvError('CONDITION_FAILED', `${quoted(key)} ${how}; no changes were applied`);
+}

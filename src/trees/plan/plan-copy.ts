@@ -1,0 +1,138 @@
+import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { noteKeys, type Reporter, type TreeContext } from '../context.ts';
+import { readAllItems } from '../read-items.ts';
+import {
+  readSource,
+  readTree,
+  type Source,
+  type Tree,
+  toTargetKey,
+  toTargetValues,
+} from './compare-trees.ts';
+import { enclosingLists, inferLists } from './list-items.ts';
+import { expiredKeyError } from './move-key.ts';
+import { type Plan, type PlannedChange, planPruning, type Values } from './plan.ts';
+import { mixedItemsError } from './stored-lists.ts';
+
+export interface CopyOptions {
+  /** Whether the source keys will be deleted. */
+  readonly isRename: boolean;
+  readonly overwrite?: boolean | undefined;
+  readonly prune?: boolean | undefined;
+  readonly replaceLists?: boolean | undefined;
+  /** Defaults to true for renames only. */
+  readonly keepTtl?: boolean | undefined;
+}
+
+/** Reads the keys to copy. If the copy leads to deletions, the user must be able to read all of them. */
+export async function readCopySource(
+  context: TreeContext,
+  tree: Tree,
+  { isRename, prune, replaceLists }: CopyOptions,
+): Promise<Source> {
+  const source = await readSource(context, tree, isRename || prune || replaceLists);
+  if (source.items.length > 0) return source;
+  const other = source.hasLeased ? 'other ' : '';
+  throw new MokvError('NOT_FOUND', `no ${other}keys found under ${tree.name}`);
+}
+
+/** Plans the changes to the target of a copy or rename. */
+export async function planCopy(
+  context: TreeContext,
+  source: Source,
+  target: Tree,
+  options: CopyOptions,
+): Promise<Plan> {
+  const { isRename, overwrite = false, keepTtl = isRename } = options;
+  const { items, readAtMs } = source;
+  const present = await readTree(context, target);
+  const writes = items.map((item): PlannedChange => {
+    const key = checkKey(toTargetKey(target, source, item.key));
+    const written = {
+      key,
+      after: item.value,
+      localExpiresAtMs: keepTtl ? localExpiryOf(item, readAtMs) : undefined,
+    };
+    const before = present.get(key);
+    return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
+  });
+  checkOverwrites(writes, overwrite);
+  // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
+  // source key is deleted.
+  const changes = isRename ? writes : writes.filter(hasEffect);
+  const desired = toTargetValues(target, source);
+  const pruned = planDeletions(context.reporter, { ...options, ...target }, desired, present);
+  return { changes: [...changes, ...pruned], unchanged: items.length - changes.length };
+}
+
+/**
+ * Plans the deletions for `prune` or `replaceLists`. Without those options, warns if a list item would inherit fields
+ * from the item it overwrites. This is a warning rather than an error (as in `apply`), because a folder with numbered
+ * keys may not really be a list.
+ */
+function planDeletions(
+  reporter: Reporter,
+  { prefix, prune, replaceLists }: Tree & CopyOptions,
+  desired: Values,
+  present: ReadonlyMap<string, Item>,
+): PlannedChange[] {
+  const extra = planPruning(desired, present);
+  if (prune || extra.length === 0) return extra;
+  const lists = inferLists(desired.keys(), prefix);
+  if (replaceLists) return extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
+  const mixed = mixedItemsError(lists, desired, present);
+  if (mixed) reporter.warn(mixed.message, mixed.hint);
+  return [];
+}
+
+function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
+  if (remainingMs === 0) throw expiredKeyError(key);
+  return remainingMs && readAtMs + remainingMs;
+}
+
+function hasEffect(change: PlannedChange): boolean {
+  if (change.action !== 'update' || replaces(change)) return true;
+  return change.localExpiresAtMs !== undefined;
+}
+
+/**
+ * Whether the change overwrites an existing key and therefore requires `overwrite`. A destination key that already
+ * matches the source doesn't count, so an interrupted copy or rename can be rerun.
+ */
+function replaces(change: PlannedChange): boolean {
+  if (change.action !== 'update') return false;
+  const { before, after, localExpiresAtMs } = change;
+  return (
+    Buffer.compare(before.value, after) !== 0 ||
+    (before.expiresAtMs === undefined) !== (localExpiresAtMs === undefined)
+  );
+}
+
+function checkOverwrites(writes: readonly PlannedChange[], overwrite: boolean): void {
+  const leased = writes.find((change) => change.action === 'update' && change.before.leaseId !== 0);
+  if (leased !== undefined) {
+    throw new MokvError(
+      'ALREADY_EXISTS',
+      `key ${quoted(leased.key)} already exists and is attached to a lease`,
+      {
+        hint: 'stop the program that holds the lease, or delete the key',
+      },
+    );
+  }
+  const keys = writes.filter(replaces).map(({ key }) => key);
+  if (overwrite || keys.length === 0) return;
+  throw new MokvError('ALREADY_EXISTS', `this would replace ${formatKeyCount(keys)}`, {
+    hint: 'use --overwrite to preview the changes and then replace the existing keys',
+  });
+}
+
+/** Reports keys created under the source during a rename, which a transaction can't guard against. */
+export async function noteNewKeys(context: TreeContext, { prefix }: Tree): Promise<void> {
+  const left = [...(await readAllItems(context, prefix)).values()];
+  const unleased = left.filter(({ leaseId }) => leaseId === 0);
+  await noteKeys(context.reporter, unleased, 'created during the rename and not moved');
+}

@@ -1,0 +1,122 @@
+import type { Compare, Item, Operation, SetOptions, Transaction } from '../../client/kv-api.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
+
+export interface Plan {
+  readonly changes: readonly PlannedChange[];
+  /** The number of keys that already have the desired value. */
+  readonly unchanged: number;
+}
+
+/** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */
+export type PlannedChange =
+  | ({ readonly action: 'create'; readonly key: string } & PlannedWrite)
+  | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & PlannedWrite)
+  | { readonly action: 'delete'; readonly key: string; readonly before: Item };
+
+interface PlannedWrite {
+  readonly after: Uint8Array;
+  /** If omitted, the key does not expire. */
+  readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
+  /** Absolute expiry time on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
+  readonly localExpiresAtMs?: number | undefined;
+}
+
+export type Values = ReadonlyMap<string, Uint8Array>;
+
+/** Returns the creates and updates needed to reach the desired values, sorted by key bytes. */
+export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
+  const changes: PlannedChange[] = [];
+  for (const [key, after] of desired) {
+    const before = current.get(key);
+    if (before === undefined) changes.push({ action: 'create', key, after });
+    else if (Buffer.compare(before.value, after) !== 0)
+      changes.push({ action: 'update', key, before, after });
+  }
+  return sortByKey(changes);
+}
+
+/** Plans the deletion of keys not in `desired`. Leased keys are left to expire with their leases. */
+export function planPruning(
+  desired: Pick<Values, 'has'>,
+  current: ReadonlyMap<string, Item>,
+): PlannedChange[] {
+  const changes: PlannedChange[] = [];
+  for (const before of current.values()) {
+    const { key, leaseId } = before;
+    if (!desired.has(key) && leaseId === 0) changes.push({ action: 'delete', key, before });
+  }
+  return sortByKey(changes);
+}
+
+/** Returns the key's mod revision at planning time, or 0 if the key didn't exist. */
+export function plannedRevision(change: PlannedChange): number {
+  return change.action === 'create' ? 0 : change.before.modRevision;
+}
+
+/** Returns a comparison that succeeds if the key was last modified at `revision`. 0 means the key is absent. */
+export function isAtRevision(key: string, revision: number): Compare {
+  return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
+}
+
+/** Builds a transaction that fails if any of its keys changed after planning. */
+export function buildTransaction(part: readonly PlannedChange[]): Transaction {
+  return {
+    compares: part.map((change) => isAtRevision(change.key, plannedRevision(change))),
+    success: part.map(toOperation),
+    failure: [],
+  };
+}
+
+/**
+ * Splits the changes into parts that each fit in one transaction. With multiple parts, deletions go last, so an
+ * interrupted rename leaves a complete set of keys at either the source or the destination.
+ */
+export function splitPlan(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
+  const parts = split(plan, keysMax);
+  if (parts.length <= 1) return parts;
+  const rank = ({ action }: PlannedChange): number => Number(action === 'delete');
+  return split(
+    plan.toSorted((a, b) => rank(a) - rank(b)),
+    keysMax,
+  );
+}
+
+function split(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
+  const parts: PlannedChange[][] = [];
+  let bytes = 0;
+  for (const change of plan) {
+    const part = parts.at(-1);
+    const size = bytesOf(change);
+    bytes += size;
+    if (part !== undefined && part.length < keysMax && bytes <= limits.txnBytesMax) {
+      part.push(change);
+      continue;
+    }
+    parts.push([change]);
+    bytes = size;
+  }
+  return parts;
+}
+
+/** Returns the bytes a change adds to a transaction. The key counts twice: in the comparison and in the operation. */
+function bytesOf(change: PlannedChange): number {
+  const value = change.action === 'delete' ? 0 : change.after.length;
+  return 2 * Buffer.byteLength(change.key) + value;
+}
+
+function toOperation(change: PlannedChange): Operation {
+  const { action, key } = change;
+  if (action === 'delete') return { type: 'delete', key };
+  const { after: value, expiry, localExpiresAtMs } = change;
+  const ttl =
+    localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - Date.now(), 1) };
+  return { type: 'set', key, value, ...expiry, ...ttl };
+}
+
+function sortByKey(changes: PlannedChange[]): PlannedChange[] {
+  return changes
+    .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
+    .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))
+    .map(({ change }) => change);
+}

@@ -1,0 +1,94 @@
+import { inChangeset } from '../../client/keys/changeset.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure, wrapError } from '../../shared/failures.ts';
+import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import { limits } from '../../shared/keys/size-limits.ts';
+import type { Cluster, TreeContext } from '../context.ts';
+import { readItems } from '../read-items.ts';
+import { buildTransaction, type PlannedChange, plannedRevision } from './plan.ts';
+
+type Changes = readonly PlannedChange[];
+
+/** Describes the operation that the changes belong to, for the error if they are interrupted. */
+interface Operation {
+  /** The number of changes in the whole operation, which may span several clusters. */
+  readonly total: number;
+  /** The number of changes that are already applied. */
+  readonly done: number;
+  readonly retryHint: string;
+}
+
+/** Whether the changes may exceed the limit that `probeKeysMax` detects. */
+export function needsProbe(changes: Changes): boolean {
+  return changes.length > limits.shortTxnListMax;
+}
+
+/**
+ * Returns the cluster's limit on keys per transaction. Clusters of 0.2 and earlier have a lower limit, which is
+ * detected by sending a compare-only transaction that just exceeds it. A status request is not used, because the user
+ * may have permissions only on the keys.
+ */
+export async function probeKeysMax({ client, call }: Cluster, changes: Changes): Promise<number> {
+  const { compares } = buildTransaction(changes.slice(0, limits.shortTxnListMax + 1));
+  const response = await orFailure(client.txn({ compares }, call));
+  if (!(response instanceof MokvError)) return limits.txnListMax;
+  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(response.code)) return limits.shortTxnListMax;
+  throw response;
+}
+
+/**
+ * Writes each part from `splitPlan` as a transaction and returns the last revision. Throws CONDITION_FAILED if a key was
+ * modified after planning.
+ */
+export async function writeParts(
+  context: TreeContext,
+  parts: readonly Changes[],
+  { total, done, retryHint }: Operation,
+): Promise<number> {
+  const { client, call, reporter } = context;
+  const write = parts.length > 1 ? await inChangeset(client, call) : call;
+  const progress = reporter.progress(parts.flat().length);
+  let last = 0;
+  try {
+    for (const part of parts) {
+      const result = await orFailure(client.txn(buildTransaction(part), write));
+      if (result instanceof MokvError)
+        throw part.length === total ? result : withProgress(result, done, total, retryHint);
+      if (!result.succeeded) {
+        const which = await describeChangedKeys(context, part);
+        const message = `${which} modified concurrently; ${progressText(done, total)}`;
+        throw new MokvError('CONDITION_FAILED', message, { hint: retryHint });
+      }
+      done += part.length;
+      last = result.revision;
+      progress.add(part.length);
+    }
+    return last;
+  } finally {
+    progress.end();
+  }
+}
+
+/** Adds overall progress to an error, since earlier transactions of the plan may already have been applied. */
+function withProgress(error: MokvError, done: number, total: number, retryHint: string): MokvError {
+  const isUncertain = ['OUTCOME_UNKNOWN', 'CANCELLED'].includes(error.code);
+  if (done === 0 && !isUncertain) return error;
+  const progress = `${done} of ${total} changes were ${isUncertain ? 'confirmed' : 'applied'}`;
+  const hint = isUncertain || !error.hint ? retryHint : `${error.hint}; then ${retryHint}`;
+  return wrapError(error, { message: `${error.message}; ${progress}`, hint });
+}
+
+function progressText(done: number, total: number): string {
+  return done === 0 ? 'no changes were applied' : `${done} of ${total} changes were applied`;
+}
+
+/** Rereads the keys to find the conflict, because a transaction doesn't report which comparison failed. */
+async function describeChangedKeys(cluster: Cluster, part: Changes): Promise<string> {
+  const planned = part.map(({ key }) => key);
+  const now = await orFailure(readItems(cluster, planned));
+  if (now instanceof MokvError) return 'a key was';
+  const keys = part
+    .filter((change) => (now.get(change.key)?.modRevision ?? 0) !== plannedRevision(change))
+    .map(({ key }) => key);
+  return `${formatKeySamples(keys) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
+}

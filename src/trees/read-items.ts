@@ -1,0 +1,62 @@
+import { underPrefix } from '../client/keys/key-range.ts';
+import { findEach } from '../client/keys/read-keys.ts';
+import type { Item, RestrictionListener } from '../client/kv-api.ts';
+import { MokvError } from '../shared/errors.ts';
+import { quoted } from '../shared/text/quoted.ts';
+import { type Cluster, noteKeys, type Reporter } from './context.ts';
+
+const limits = {
+  /** Maximum number of concurrent get requests. */
+  concurrentGetsMax: 512,
+} as const;
+
+/** Reads the given keys, omitting any that don't exist. */
+export async function readItems(
+  { client, call }: Cluster,
+  keys: readonly string[],
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const item of findEach(client, keys, call, limits.concurrentGetsMax)) {
+    if (item !== undefined) items.set(item.key, item);
+  }
+  return items;
+}
+
+export async function readAllItems(
+  { client, call }: Cluster,
+  prefix: string,
+  restriction?: RestrictionListener,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, ...restriction })) {
+    if (entry.type === 'group') continue;
+    if (entry.rawKey) {
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `cannot plan changes: key ${quoted(entry.key)} is not UTF-8`,
+        {
+          hint: 'delete the key with an etcd client, or choose a prefix that excludes it',
+        },
+      );
+    }
+    items.set(entry.key, entry);
+  }
+  return items;
+}
+
+/**
+ * Filters out leased keys with a warning. They belong to running processes, and a copied lock or service registration
+ * would never be released.
+ */
+export async function withoutLeased(reporter: Reporter, items: readonly Item[]): Promise<Item[]> {
+  await noteKeys(
+    reporter,
+    items.filter(({ leaseId }) => leaseId !== 0),
+    'skipped: attached to a lease',
+  );
+  return items.filter(({ leaseId }) => leaseId === 0);
+}
+
+export function filterExpiring(items: readonly Item[]): Item[] {
+  return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
+}

@@ -1,0 +1,125 @@
+import { rejectIfRestricted } from '../../client/keys/key-range.ts';
+import { hasKey, peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import type { Cluster } from '../context.ts';
+import { candidateTrees, type SiblingOptions, siblingError } from '../plan/sibling-trees.ts';
+import {
+  formatSkippedKey,
+  planReversal,
+  type RevertPlan,
+  skippedKeysHint,
+} from './plan-reversal.ts';
+import { checkRemainder } from './remainder.ts';
+import {
+  describeScope,
+  type Reversal,
+  type RevertContext,
+  type Scope,
+  type UndoTarget,
+  type Warning,
+} from './reversal.ts';
+import { RevisionLog } from './revision-log.ts';
+import { rewind } from './rewind.ts';
+import { undo } from './undo.ts';
+
+interface RevertOptions extends UndoTarget, SiblingOptions {
+  /** If set, restores the state at this revision or time instead of undoing a change. */
+  readonly to?: RevisionOrTime | undefined;
+  /** The revision at which the key must have been last modified. */
+  readonly ifRev?: number | undefined;
+  /** Whether to allow discarding later changes, and undoing half of a rename. */
+  readonly force?: boolean | undefined;
+}
+
+export interface PreparedRevert extends RevertPlan {
+  readonly scope: Scope;
+  readonly reversal: Reversal;
+  /** Warnings about parts of the original command that are not undone. */
+  readonly remainder: readonly Warning[];
+}
+
+/** Plans the revert, and throws if it could change more or less than the user expects. */
+export async function prepareRevert(
+  context: RevertContext,
+  scope: Scope,
+  options: RevertOptions,
+): Promise<PreparedRevert> {
+  const { to, ifRev, force = false } = options;
+  if (scope.key === undefined) await checkReadable(context, scope);
+  const reversal = await (to === undefined
+    ? undo(context, scope, options)
+    : rewind(context, scope, to));
+  if (ifRev !== undefined) await checkLastRevision(context, scope, reversal, ifRev);
+  const planned = planReversal(reversal.steps);
+  const {
+    plan,
+    skipped: [leftOut],
+    changedSince,
+  } = planned;
+  if (leftOut && scope.key !== undefined)
+    throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
+      hint: skippedKeysHint([leftOut]),
+    });
+  const prefix = scope.range.prefix ?? '';
+  const siblings = siblingError(options, 'revert', {
+    prefix,
+    affected: plan.changes.map(({ key }) => key),
+    intended: await existingTrees(context, prefix, reversal),
+  });
+  if (siblings) throw siblings;
+  if (changedSince.length > 0 && !force) {
+    const keys = formatKeySamples(changedSince);
+    throw new MokvError(
+      'CONDITION_FAILED',
+      `cannot ${reversal.description} without discarding later changes to ${keys}`,
+      {
+        hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
+      },
+    );
+  }
+  const remainder = await checkRemainder(context, { scope, reversal, plan, force });
+  return { ...planned, scope, reversal, remainder };
+}
+
+async function checkReadable({ client, call }: Cluster, { range }: Scope): Promise<void> {
+  const hint = 'specify a key, or a --prefix that you have full read access to';
+  await peek(client, range, {
+    ...call,
+    ...rejectIfRestricted(range, 'the revert could be incomplete', hint),
+  });
+}
+
+async function checkLastRevision(
+  cluster: Cluster,
+  scope: Scope,
+  { steps }: Reversal,
+  expected: number,
+): Promise<void> {
+  const last =
+    steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
+  if (last === expected) return;
+  const message = `the last change to ${describeScope(scope)} was not at revision ${expected}`;
+  throw new MokvError('CONDITION_FAILED', message, {
+    hint: "run 'mokv history KEY' to see the last change",
+  });
+}
+
+/**
+ * Resolves a prefix with no trailing separator to the folder that the user probably meant, e.g. `app/` for `app`. The
+ * folder must contain keys either now or after the revert.
+ */
+async function existingTrees(
+  { client, call }: Cluster,
+  prefix: string,
+  { steps }: Reversal,
+): Promise<string[]> {
+  for (const tree of candidateTrees(prefix)) {
+    if (
+      steps.some(({ key }) => key.startsWith(tree)) ||
+      (await hasKey(client, { prefix: tree }, call))
+    )
+      return [tree];
+  }
+  return [];
+}

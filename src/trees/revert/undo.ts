@@ -1,0 +1,290 @@
+import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
+import { byteStringOfText } from '../../shared/keys/byte-string.ts';
+import { baseRevisionOf } from '../../shared/keys/changeset.ts';
+import { limits as sizes } from '../../shared/keys/size-limits.ts';
+import { count } from '../../shared/text/quantity.ts';
+import type { Cluster } from '../context.ts';
+import { readItems } from '../read-items.ts';
+import { isInHistory, readRangeItems } from './past-items.ts';
+import { haveSameValue, isPermanent, type RevertStep } from './plan-reversal.ts';
+import {
+  describeScope,
+  type Reversal,
+  type RevertContext,
+  type Scope,
+  type UndoTarget,
+  type Warning,
+} from './reversal.ts';
+import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
+
+const limits = {
+  /**
+   * Maximum time between two transactions for them to be attributed to the same command. Equals the default --timeout
+   * for bulk commands.
+   */
+  partGapMs: 30_000,
+} as const;
+
+/**
+ * One of the revisions written by the command being undone. It is the starting point for finding the command's other
+ * revisions.
+ */
+interface Anchor {
+  readonly anchor: Revision | undefined;
+  readonly warnings: readonly Warning[];
+}
+
+/**
+ * Computes the key states to restore in order to undo a change: the given revision, or the last change by default.
+ * Throws if any part of that change has been compacted.
+ */
+export async function undo(
+  context: RevertContext,
+  scope: Scope,
+  options: UndoTarget,
+): Promise<Reversal> {
+  const { anchor, warnings } = await findAnchor(context, scope, options);
+  const isWhole = options.whole ?? (options.undo ?? scope.key) === undefined;
+  const undone = anchor ? await findRevisions(context, scope, anchor, isWhole) : [];
+  const [first] = undone;
+  if (first === undefined) throw await noChangeError(context, scope, options.undo);
+  const last = undone.at(-1) ?? first;
+  // A change with no previous value normally created the key, so undoing it deletes the key. However, a key restored
+  // from a snapshot has no previous value either. To avoid deleting such a key, verify that the state before the change
+  // can still be read.
+  if (!(scope.key && first.changes[0]?.previous))
+    await checkHistoryAvailable(context, scope, first.revision, last.revision);
+  const isSingleRevision = first === last;
+  return {
+    steps: await buildSteps(context, scope, undone, first.revision - 1),
+    destination: { revision: first.revision - 1, timeMs: first.author?.timeMs, relation: 'before' },
+    description: isSingleRevision
+      ? `undo revision ${last.revision}`
+      : `undo revisions ${first.revision} to ${last.revision}`,
+    target: { undo: last.revision, whole: !isSingleRevision },
+    undone,
+    warnings: [...warnings, ...resumedRenameWarning(context, scope, undone)],
+  };
+}
+
+async function findAnchor(
+  context: RevertContext,
+  scope: Scope,
+  { undo: revision, whole }: UndoTarget,
+): Promise<Anchor> {
+  if (revision === undefined) {
+    if (!scope.key) return lastPermanentChange(context, scope);
+    return { anchor: await new RevisionLog(context, scope.range).last(), warnings: [] };
+  }
+  const own = await new RevisionLog(context, scope.range, revision).first();
+  if (own?.revision === revision) return { anchor: own, warnings: [] };
+  // The given revision changed none of the selected keys, but other revisions written by the same command may have
+  // changed them. With `whole`, read the revision without a key filter to get the command's changeset ID.
+  const other = whole ? await new RevisionLog(context, {}, revision).first() : undefined;
+  const isPart = other?.revision === revision && other.author?.changeset !== undefined;
+  return { anchor: isPart ? other : undefined, warnings: [] };
+}
+
+/**
+ * Finds the last change to a key without a lease or TTL. Locks and heartbeats change constantly and aren't what the
+ * user wants to undo.
+ */
+async function lastPermanentChange(context: RevertContext, scope: Scope): Promise<Anchor> {
+  let anchor: Revision | undefined;
+  let seriesStart = 0;
+  let skipped = 0;
+  for await (const next of new RevisionLog(context, scope.range)) {
+    skipped += 1;
+    if (!next.changes.some(({ item, previous }) => isPermanent(item) || isPermanent(previous)))
+      continue;
+    if (!(anchor && isLikelyContinuation(anchor, next))) seriesStart = next.revision;
+    [anchor, skipped] = [next, 0];
+  }
+  const warnings: Warning[] = [];
+  if (skipped > 0) {
+    warnings.push({
+      message: `skipping ${count(skipped, 'later revision')} that changed only keys with a lease or TTL`,
+    });
+  }
+  if (anchor && seriesStart < anchor.revision) {
+    const command = context.suggest('revert', scope, { to: seriesStart - 1 });
+    warnings.push({
+      message: `revision ${anchor.revision} may be the last of several written by one command, starting at revision ${seriesStart} or earlier`,
+      hint: seriesStart > 1 ? `to also undo the earlier revisions: ${command}` : undefined,
+    });
+  }
+  return { anchor, warnings };
+}
+
+/**
+ * Guesses whether two revisions without a changeset ID were written by the same command. Clients of 0.3 and earlier and
+ * etcd clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
+ */
+function isLikelyContinuation(
+  { author: earlier, changes }: Revision,
+  { author: later }: Revision,
+): boolean {
+  if (!earlier || !later || earlier.changeset || later.changeset) return false;
+  if (earlier.user !== later.user || earlier.note !== later.note) return false;
+  const isFull = changes.length === sizes.shortTxnListMax || changes.length === sizes.txnListMax;
+  return Math.abs(later.timeMs - earlier.timeMs) <= (isFull ? limits.partGapMs : 0);
+}
+
+/**
+ * Warns if the command being undone appears to have resumed an interrupted rename, because the revert won't undo the
+ * interrupted run. A resumed rename is recognizable because it rewrites newly created keys with the same values.
+ */
+function resumedRenameWarning(
+  context: RevertContext,
+  scope: Scope,
+  undone: readonly Revision[],
+): Warning[] {
+  const changes = undone.flatMap((one) => one.changes);
+  const deletions = changes.filter(({ type }) => type === 'delete');
+  const earlier = changes.find(
+    ({ item, previous, author }) =>
+      previous?.version === 1 &&
+      previous.author?.changeset &&
+      previous.author.user === author?.user &&
+      haveSameValue(item, previous),
+  )?.previous?.modRevision;
+  if (earlier === undefined || 2 * deletions.length !== changes.length) return [];
+  return [
+    {
+      message: `the command may have resumed an interrupted rename at revision ${earlier}, which will not be undone`,
+      hint: `to undo the earlier rename afterward: ${context.suggest('revert', scope, { undo: earlier, whole: true })}`,
+    },
+  ];
+}
+
+async function findRevisions(
+  context: RevertContext,
+  scope: Scope,
+  anchor: Revision,
+  isWhole: boolean,
+): Promise<Revision[]> {
+  const changeset = anchor.author?.changeset;
+  if (!isWhole || changeset === undefined) return [anchor];
+  const from = Math.min(baseRevisionOf(changeset) + 1, anchor.revision);
+  const log = new RevisionLog(context, scope.range, from);
+  const parts: Revision[] = [];
+  for await (const revision of log)
+    if (actionIdOf(revision) === actionIdOf(anchor)) parts.push(revision);
+  if (log.completeFrom <= from) {
+    // Verify that history is available from the start of the changeset. After compaction, the versions kept by
+    // retention rules may omit one of its revisions entirely.
+    await checkHistoryAvailable(context, scope, from, from - 1);
+    return parts;
+  }
+  const rest = context.suggest('revert', scope, { to: log.completeFrom - 1 });
+  throw new MokvError(
+    'COMPACTED',
+    `revision ${anchor.revision} is part of a command that began at revision ${from}, ` +
+      `but changes before revision ${log.completeFrom} have been compacted`,
+    {
+      hint: isNamed(scope)
+        ? `to undo the revisions that are not compacted, and all later changes: ${rest}`
+        : nameKeysHint,
+    },
+  );
+}
+
+const nameKeysHint =
+  "specify a key or --prefix covered by a retention rule; see 'mokv retention list'";
+
+function isNamed({ key, range }: Scope): boolean {
+  return Boolean(key ?? range.prefix);
+}
+
+async function noChangeError(
+  context: RevertContext,
+  scope: Scope,
+  revision: number | undefined,
+): Promise<MokvError> {
+  if (revision) await checkHistoryAvailable(context, scope, revision, revision);
+  const message = `no revertible change found for ${describeScope(scope)}${revision ? ` at revision ${revision}` : ''}`;
+  const hint = scope.key?.endsWith('/')
+    ? `to revert all keys under this prefix: ${context.suggest('revert', { range: { prefix: scope.key } })}`
+    : `to see the available history: ${context.suggest('history', scope)}`;
+  return new MokvError('NOT_FOUND', message, { hint });
+}
+
+/**
+ * Throws COMPACTED unless the selected keys can be read both before `first` and at `last`. After compaction, retention
+ * rules may have kept only some of a revision's changes.
+ */
+async function checkHistoryAvailable(
+  { client, call }: Cluster,
+  scope: Scope,
+  first: number,
+  last: number,
+): Promise<void> {
+  try {
+    // The counts are unused: these reads only check for a COMPACTED error. If `first - 1` is 0, the read is of the
+    // current revision, which is harmless.
+    for (const revision of new Set([last, first - 1]))
+      await client.count(scope.range, { ...call, revision, kept: true });
+  } catch (error) {
+    if (!hasCode(error, 'COMPACTED') || scope.key) throw error;
+    if (scope.range.prefix)
+      throw wrapError(error, {
+        hint: [error.hint, 'history may still be available for a narrower --prefix']
+          .filter(Boolean)
+          .join('; '),
+      });
+    throw wrapError(error, {
+      message: `cannot determine which keys revision ${first} changed: it has been compacted`,
+      hint: nameKeysHint,
+    });
+  }
+}
+
+async function buildSteps(
+  context: RevertContext,
+  scope: Scope,
+  undone: readonly Revision[],
+  before: number,
+): Promise<RevertStep[]> {
+  const all = undone.flatMap(({ changes }) => changes);
+  // Group the changes by key, because one command may write a key more than once.
+  const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
+  const keys = [...byKey.keys()].filter((key) => typeof key === 'string');
+  const present = await readItems(context, keys);
+  const retained = all.every(({ previous }) => previous)
+    ? undefined
+    : await retainedItems(context, scope, before);
+  return [...byKey.values()].flatMap((changes) => {
+    const [first, ...later] = changes;
+    if (first === undefined) return [];
+    const { key, rawKey, item } = later.at(-1) ?? first;
+    const now = rawKey ? item : present.get(key);
+    const wanted = first.previous ?? retained?.get(byteStringOfText(key));
+    const wasLeased = !wanted && first.item?.createRevision !== first.revision;
+    const wasInterleaved = later.some(
+      ({ previous }, at) => !haveSameValue(previous, changes[at]?.item),
+    );
+    return {
+      key,
+      now,
+      wanted,
+      wasLeased,
+      hasOtherChanges: wasInterleaved || !haveSameValue(now, item),
+    };
+  });
+}
+
+/**
+ * Reads the selected keys at a compacted revision from the versions kept by retention rules. Returns undefined if the
+ * revision has not been compacted. This recovers the `previous` value that a retained change lacks if its transaction
+ * wrote the key twice, e.g. a delete followed by a set.
+ */
+async function retainedItems(
+  context: RevertContext,
+  { range }: Scope,
+  revision: number,
+): Promise<Map<string, Item> | undefined> {
+  if (await isInHistory(context, range, revision)) return undefined;
+  return readRangeItems(context.client, range, { ...context.call, revision, kept: true });
+}
