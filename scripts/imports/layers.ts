@@ -23,11 +23,18 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'client/etcd/': ['{shared,api,client}/**', 'node:*', 'npm:@grpc/grpc-js'],
   'grpc-js/': ['{shared,api}/**', 'npm:@grpc/grpc-js'],
 
+  // The tree engine knows nothing of flags, terminals or exit codes.
+  'trees/': [
+    '{shared,api,client}/**',
+    'node:{buffer,fs,path,stream,zlib}',
+    'npm:{dot-properties,toml-eslint-parser,yaml,zod}',
+  ],
+
   // The dashboard and CLI access a cluster only through client/. The dashboard uses the REPL through the interface in
   // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads a node's files.
   'terminal/': ['{shared,api,client}/**', 'node:*', 'npm:{*,*/*}'],
   'tui/': ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'],
-  'cli/': ['{shared,api,client,grpc-js,pki,terminal,tui}/**', 'node:*', 'npm:{*,*/*}'],
+  'cli/': ['{shared,api,client,grpc-js,pki,terminal,trees,tui}/**', 'node:*', 'npm:{*,*/*}'],
   'cli/nodes/serve.ts': ['**'],
   'cli/nodes/serve/': ['**'],
   'cli/nodes/data/': ['**'],
