@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { createConnection } from 'node:net';
+import { createConnection, Socket } from 'node:net';
 import { duplexPair } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import {
@@ -68,6 +68,14 @@ describe('the gRPC server', () => {
       server.log.lines.find(({ facts }) => 'reason' in facts),
     );
     expect(line).toMatchObject({ level: 'debug', message: 'connection failed' });
+  });
+
+  it('feeds the ClientHello to TLS in small pieces, which saves a buffer per connection', async () => {
+    using read = vi.spyOn(Socket.prototype, 'read');
+    // Long protocol names make the ClientHello larger than one piece on every Node version.
+    const ALPNProtocols = ['h2', ...Array.from('abcd', (letter) => letter.repeat(250))];
+    (await handshake({ ...(await server.authority.client('root')), ALPNProtocols })).destroy();
+    expect(read.mock.results.map(({ value }) => value?.length)).toContain(1000);
   });
 
   it('falls back to HTTP/1.1 without ALPN', async () => {
