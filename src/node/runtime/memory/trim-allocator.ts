@@ -11,10 +11,8 @@ interface Sqlite {
  * holes left by freed small keys would stay resident while being too small to reuse for large values.
  *
  * Node has no binding for `malloc_trim`, but `node:sqlite` can call any function in a shared library as an extension
- * entry point (docs/internals/decisions.md, "Heap sizing"). SQLite passes a pointer as the `pad` argument (the space to
- * leave at the top of the heap), so the padding is huge, which is harmless.
- *
- * Does nothing on Node 20, or with another C library.
+ * entry point (docs/internals/private-apis.md). SQLite passes a pointer as the `pad` argument (the space to leave at
+ * the top of the heap), so the padding is huge, which is harmless. Does nothing on Node 20, or with another C library.
  */
 export function trimAllocator(): void {
   try {
