@@ -427,6 +427,6 @@ export const commandTable: readonly CommandEntry[] = [
     name: '__stop',
     summary: 'Stop the programs orphaned by a terminated mokv process',
     ownsTerminal: true,
-    load: async () => ({ command: (await import('./programs/watchdog.ts')).stopCommand }),
+    load: () => import('./keys/run/stop-orphans.ts'),
   },
 ];

@@ -70,8 +70,3 @@ export function workingDirectory(): string | undefined {
     return undefined;
   }
 }
-
-/** Returns the environment for a child process. */
-export function childEnvironment(added: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
-  return { ...process.env, ...added };
-}

@@ -76,6 +76,11 @@ export async function printWarning(run: LocalRun, warning: string, hint?: string
     await write(run.stderr, formatStderrMessage(warning, hint, run.environment.program));
 }
 
+/** Returns a callback that prints notes on stderr. Like errors, they appear even with --quiet or JSON output. */
+export function noteWriter({ stderr }: Pick<CommandContext, 'stderr'>) {
+  return (message: string, hint?: string) => void stderr.write(formatStderrMessage(message, hint));
+}
+
 /**
  * Formats an error or note for stderr. Replaces "mokv" in the hint with `program`, so that the suggested command works
  * when mokv is not on PATH.

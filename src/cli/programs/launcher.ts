@@ -2,12 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { dispositionOf, findProcess } from '../../shared/processes/process-table.ts';
-import type { CommandContext } from '../command-context.ts';
-import { exitCodeOfSignal } from '../exit-codes.ts';
-import { formatStderrMessage } from '../output/output.ts';
 import { type InterceptedSignal, interceptSignal } from './intercept-signal.ts';
 import { isUnderNohup } from './nohup.ts';
-import { Program, type ProgramOptions } from './program.ts';
+import { Program, type ProgramOptions, type Supervision } from './program.ts';
 import { SignalObserver } from './signal-observer.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -19,8 +16,6 @@ const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'S
  */
 const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 
-type Context = Pick<CommandContext, 'signal' | 'stderr'>;
-
 /**
  * Starts and supervises a command's child programs.
  *
@@ -29,7 +24,8 @@ type Context = Pick<CommandContext, 'signal' | 'stderr'>;
  * mokv's group, and mokv forwards only signals that weren't sent to the whole group.
  */
 export class Launcher {
-  readonly #context: Context;
+  readonly #interruption: AbortSignal;
+  readonly #report: Supervision['report'];
   readonly #isUnderNohup = isUnderNohup();
   readonly #sharesTerminal = !this.#isUnderNohup && hasControllingTerminal();
   readonly #watchdog = new Watchdog();
@@ -38,19 +34,21 @@ export class Launcher {
   });
   readonly #intercepted = new Map<NodeJS.Signals, InterceptedSignal>();
   #main: Program | undefined;
-  #restoreTerminal: (() => void) | undefined;
+  /** Restored before each restart, in case a killed program leaves echo off. Empty if they could not be read. */
+  #terminalModes: string | undefined;
 
-  private constructor(context: Context) {
-    this.#context = context;
+  private constructor(interruption: AbortSignal, report: Supervision['report']) {
+    this.#interruption = interruption;
+    this.#report = report;
   }
 
-  static async open(context: Context): Promise<Launcher> {
-    const launcher = new Launcher(context);
+  static async open(interruption: AbortSignal, report: Supervision['report']): Promise<Launcher> {
+    const launcher = new Launcher(interruption, report);
     await launcher.#signalObserver.sync();
     return launcher;
   }
 
-  /** Starts a hook command, such as --check or --reload. Hooks with captured output never share the terminal. */
+  /** Starts a hook, such as a health check. Hooks with captured output never share the terminal. */
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
@@ -60,16 +58,16 @@ export class Launcher {
         this.#intercepted.get('SIGINT')?.callPrevious();
         if (wasKilledBySigint && this.#main) process.once('exit', reraiseSigint);
       },
-      report: (message, hint) => this.#context.stderr.write(formatStderrMessage(message, hint)),
+      report: this.#report,
     });
   }
 
   /** Starts the main program. From then on, signals sent to mokv are forwarded to it, including after restarts. */
   startMain(options: Omit<ProgramOptions, 'interruption'>): Program {
     if (this.#intercepted.size === 0) this.#interceptSignals();
-    this.#restoreTerminal?.();
-    this.#restoreTerminal ??= saveTerminalModes();
-    this.#main = this.start({ ...options, interruption: this.#context.signal });
+    if (this.#terminalModes) stty(this.#terminalModes);
+    this.#terminalModes ??= stty('-g') ?? '';
+    this.#main = this.start({ ...options, interruption: this.#interruption });
     return this.#main;
   }
 
@@ -113,22 +111,12 @@ export class Launcher {
  * either way.
  */
 function reraiseSigint(exitCode: number): void {
-  if (exitCode !== exitCodeOfSignal('SIGINT')) return;
+  if (exitCode !== 130) return;
   process.removeAllListeners('SIGINT');
   process.kill(process.pid, 'SIGINT');
 }
 
-/**
- * Returns a function that restores the current terminal modes, in case a killed program leaves echo off. Does nothing
- * unless mokv is in the foreground of a terminal, since stty would suspend a background job.
- */
-function saveTerminalModes(): () => void {
-  const saved = stty('-g');
-  return () => {
-    if (saved) stty(saved);
-  };
-}
-
+/** Does nothing unless mokv is in the foreground of a terminal, since stty would suspend a background job. */
 function stty(argument: string): string | undefined {
   if (!isatty(0) || !isatty(1) || !findProcess(process.pid)?.isForeground) return undefined;
   return spawnSync('stty', [argument], {

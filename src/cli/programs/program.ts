@@ -1,8 +1,8 @@
 import { onAbort } from '../../shared/async/abort.ts';
+import { childEnvironment } from '../../shared/child-environment.ts';
 import { findProcess, type ProcessInfo } from '../../shared/processes/process-table.ts';
 import { markEnvironment, ProcessTree } from '../../shared/processes/process-tree.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
-import { childEnvironment } from '../environment.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalObserver } from './signal-observer.ts';
 import type { Watchdog } from './watchdog.ts';
@@ -50,6 +50,7 @@ export class Program {
   readonly startedAt = performance.now();
   readonly #options: ProgramOptions;
   readonly #supervision: Supervision;
+  readonly #graceMs: number;
   readonly #child: Child;
   /** Undefined if the program could not be started. */
   readonly #tree: ProcessTree | undefined;
@@ -61,6 +62,7 @@ export class Program {
   constructor(options: ProgramOptions, supervision: Supervision) {
     this.#options = options;
     this.#supervision = supervision;
+    this.#graceMs = options.graceMs ?? limits.graceMs;
     const { env, mark } = markEnvironment(childEnvironment(options.variables ?? {}));
     const isGroupLeader = !supervision.sharesTerminal;
     this.#child = startChild({ ...options, variables: env }, isGroupLeader);
@@ -84,10 +86,6 @@ export class Program {
   get info(): ProcessInfo | undefined {
     const { pid } = this.#child.process;
     return pid !== undefined && this.isRunning ? findProcess(pid) : undefined;
-  }
-
-  get #graceMs(): number {
-    return this.#options.graceMs ?? limits.graceMs;
   }
 
   /** Signals only the program, not its descendants. */

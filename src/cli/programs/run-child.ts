@@ -5,10 +5,10 @@ import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { isatty } from 'node:tty';
 import { onAbort } from '../../shared/async/abort.ts';
+import { childEnvironment } from '../../shared/child-environment.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { childEnvironment } from '../environment.ts';
 import { isStdinNull } from './nohup.ts';
 
 export interface ChildOptions {

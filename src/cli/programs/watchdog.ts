@@ -1,11 +1,9 @@
 import { isSea } from 'node:sea';
-import { ProcessTree, type TreeRoot } from '../../shared/processes/process-tree.ts';
-import { argument } from '../arguments/flags.ts';
-import { defineCommand } from '../command-context.ts';
-import { childEnvironment } from '../environment.ts';
+import { childEnvironment } from '../../shared/child-environment.ts';
+import type { TreeRoot } from '../../shared/processes/process-tree.ts';
 import { HelperShell } from './helper-shell.ts';
 
-interface GuardedTree extends TreeRoot {
+export interface GuardedTree extends TreeRoot {
   readonly graceMs: number;
 }
 
@@ -47,19 +45,3 @@ export class Watchdog {
     this.#shell.writeLine([JSON.stringify(trees), ...pids].join(' '));
   }
 }
-
-/**
- * The `mokv __stop` command, which the watchdog runs if mokv dies. Its argument format must stay backward compatible,
- * because a watchdog started before an upgrade will run the new binary.
- */
-export const stopCommand = defineCommand({
-  sentence: 'Stop programs left behind by a mokv process that died.',
-  examples: ["mokv __stop '[]'"],
-  exitCodes: [0, 2],
-  arguments: [argument('<trees>', 'the process trees, as JSON', JSON.parse)],
-  formats: [],
-  connection: 'none',
-  action: async (_run, trees: readonly GuardedTree[]) => {
-    await Promise.all(trees.map((tree) => new ProcessTree(tree, () => true).terminate(tree)));
-  },
-});

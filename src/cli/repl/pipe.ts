@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
+import { noteWriter } from '../output/output.ts';
 import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
 import { Launcher } from '../programs/launcher.ts';
 import { runChild } from '../programs/run-child.ts';
@@ -49,7 +50,7 @@ export async function runPipe(
   const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
   const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
   const child = { words: ['/bin/sh', '-c', script], variables, input };
-  await using launcher = output && (await Launcher.open({ signal, stderr: output.stderr }));
+  await using launcher = output && (await Launcher.open(signal, noteWriter(output)));
   const captured = output && launcher?.start({ ...child, output, end: signal }).exited;
   const program = (captured ?? runChild(child, signal)).finally(() => {
     ended.abort('SIGINT');

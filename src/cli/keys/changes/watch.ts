@@ -10,7 +10,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { printNote, write } from '../../output/output.ts';
+import { noteWriter, printNote, write } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
 import { connectionListeners } from '../connection-listeners.ts';
 import {
@@ -76,7 +76,8 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   const selection = parsePrefixSelection(argument, options);
   const range = watchedRange(selection);
   const printer = new ChangePrinter(run);
-  await using launcher = options.exec === undefined ? undefined : await Launcher.open(run);
+  await using launcher =
+    options.exec === undefined ? undefined : await Launcher.open(run.signal, noteWriter(run));
   await withClient(run, async (client, call) => {
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);

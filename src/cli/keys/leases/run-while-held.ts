@@ -1,5 +1,6 @@
 import { durationOption } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
+import { noteWriter } from '../../output/output.ts';
 import { Launcher } from '../../programs/launcher.ts';
 import type { queueTtlFlag } from './queue.ts';
 
@@ -17,7 +18,7 @@ export async function runWhileHeld(
   { words, variables, lost }: GuardedProgram,
 ): Promise<number> {
   const { ttl, grace } = run.options;
-  await using launcher = await Launcher.open(run);
+  await using launcher = await Launcher.open(run.signal, noteWriter(run));
   // If mokv dies, the watchdog kills the program within a third of the TTL. Keep-alives leave at least two thirds of
   // the TTL on the lease, so the program is gone before the lease expires.
   const orphanedMsMax = ttl / 3;

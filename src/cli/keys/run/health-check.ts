@@ -1,8 +1,8 @@
 import { Writable } from 'node:stream';
 import { messageOf } from '../../../shared/errors.ts';
 import type { Launcher } from '../../programs/launcher.ts';
-import type { RunOptions } from './run-options.ts';
-import { runShellCommand } from './shell-command.ts';
+import { runHook } from './shell-command.ts';
+import type { SupervisorOptions } from './supervisor-context.ts';
 import type { Variables } from './variables.ts';
 
 const limits = { outputCharsMax: 200 } as const;
@@ -17,31 +17,23 @@ export interface CheckFailure {
 /** Resolves with undefined if the service is healthy. */
 export type HealthCheck = (signal: AbortSignal) => Promise<CheckFailure | undefined>;
 
-/** Runs --check once. Without that flag every service counts as healthy. */
+/** Runs the health check once. Without one, every service counts as healthy. */
 export async function runCheck(
   launcher: Launcher,
-  { check, ttl }: RunOptions,
+  { check, ttlMs }: SupervisorOptions,
   variables: Variables,
   signal: AbortSignal,
 ): Promise<CheckFailure | undefined> {
   if (check === undefined) return undefined;
   let printed = '';
-  const sink = new Writable({
+  const output = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
       printed = `${printed}${chunk}`.slice(-limits.outputCharsMax);
       done();
     },
   });
   try {
-    await runShellCommand(launcher, {
-      flag: '--check',
-      command: check,
-      variables,
-      signal,
-      timeoutMs: ttl,
-      output: { stdout: sink, stderr: sink },
-      isProbe: true,
-    });
+    await runHook(launcher, check, { variables, output, timeoutMs: ttlMs, signal });
     return undefined;
   } catch (error) {
     const summary = messageOf(error);

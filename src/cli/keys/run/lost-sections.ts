@@ -3,7 +3,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { Keys, Section } from './watched-keys.ts';
+import type { Keys } from './key-entries.ts';
 
 const hint = 'if this is intended, restart mokv run or pass --allow-empty';
 
@@ -26,13 +26,9 @@ export async function checkNoSectionIsLost(
       const message = `you no longer have permission to read ${quoted(key)}`;
       throw new MokvError('PERMISSION_DENIED', message, { hint });
     }
-    if (lost.length > 0 && isEmpty(section)) {
+    if (lost.length > 0 && section.keys.size === 0) {
       const message = `no keys remain under ${quoted(section.prefix)}`;
       throw new MokvError('NOT_FOUND', message, { hint });
     }
   }
-}
-
-export function isEmpty({ keys }: Section): boolean {
-  return keys.size === 0;
 }

@@ -1,14 +1,11 @@
-import { hostname } from 'node:os';
 import type { CallOptions } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { Run } from '../../command-context.ts';
 import type { CheckFailure, HealthCheck } from './health-check.ts';
-import type { RunOptions } from './run-options.ts';
 import { StatusReporter } from './status-reporter.ts';
-import { pause } from './watched-keys.ts';
+import type { RegistrationOptions, SupervisorContext } from './supervisor-context.ts';
 import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
@@ -33,34 +30,33 @@ interface RegistrationLoop {
   readonly stopped: Promise<void>;
 }
 
-/** Maintains the --register key. Unlike a lock, the key is simply recreated if it is lost. */
+/** Maintains the registered key. Unlike a lock, the key is simply recreated if it is lost. */
 export class Registration {
-  readonly #run: Run<RunOptions>;
-  readonly #client: KvClient;
-  readonly #key: string;
+  readonly #context: SupervisorContext;
+  readonly #options: RegistrationOptions;
   readonly #notes: StatusReporter;
   #lease: Lease | undefined;
   #loop: RegistrationLoop | undefined;
   /** Resolves when the previous loop has removed the key. */
   #stopped: Promise<unknown> = Promise.resolve();
 
-  constructor(run: Run<RunOptions>, client: KvClient, key: string) {
-    this.#run = run;
-    this.#client = client;
-    this.#key = key;
-    this.#notes = new StatusReporter(run);
+  constructor(context: SupervisorContext, options: RegistrationOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#notes = new StatusReporter(context.reporter);
   }
 
   /** Throws if the user can't write the key, or if registering would overwrite a permanent key. */
   async check(): Promise<void> {
-    const { options, signal } = this.#run;
-    const found = orFailure(this.#client.find(this.#key, { timeoutMs: options.timeout, signal }));
-    await checkWritePermission(this.#run, this.#client, [this.#key]);
+    const { client, options, signal } = this.#context;
+    const { key } = this.#options;
+    const found = orFailure(client.find(key, { timeoutMs: options.timeoutMs, signal }));
+    await checkWritePermission(this.#context, [key]);
     const item = await found;
     if (item instanceof MokvError || item?.leaseId !== 0 || item.expiresAtMs) return;
     throw new MokvError(
       'USAGE',
-      `key ${quoted(this.#key)} already exists and would be deleted when the program exits`,
+      `key ${quoted(key)} already exists and would be deleted when the program exits`,
       { hint: 'delete the key or use a different one for --register' },
     );
   }
@@ -89,11 +85,9 @@ export class Registration {
   }
 
   async #runLoop(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
-    const intervalMs = this.#run.options.ttl / limits.checksPerTtl;
-    const onFailure = this.#notes.onFailure(
-      `cannot register ${quoted(this.#key)}, retrying`,
-      signal,
-    );
+    const intervalMs = this.#context.options.ttlMs / limits.checksPerTtl;
+    const key = quoted(this.#options.key);
+    const onFailure = this.#notes.onFailure(`cannot register ${key}, retrying`, signal);
     for (let failures = 0; !signal.aborted; ) {
       const failure = await check(signal);
       if (signal.aborted) break;
@@ -101,14 +95,14 @@ export class Registration {
       if (failure) await this.#noteFailure(failure, failures);
       else await this.#register(signal).then(onRegistered, onFailure);
       const soonMs = Math.min(intervalMs, limits.unregisteredMsMax);
-      await pause(this.#lease?.hasKey ? intervalMs : soonMs, signal);
+      await within(this.#lease?.hasKey ? intervalMs : soonMs, signal);
     }
     await this.#deregister();
   }
 
   async #noteFailure({ summary, message }: CheckFailure, failures: number): Promise<void> {
-    const { checkFailures = 1 } = this.#run.options;
-    const key = quoted(this.#key);
+    const { checkFailures } = this.#options;
+    const key = quoted(this.#options.key);
     if (this.#lease?.hasKey && failures < checkFailures) {
       this.#notes.report(
         `health check failed (${failures} of ${checkFailures} failures before ${key} is deregistered): ${message}`,
@@ -120,27 +114,27 @@ export class Registration {
   }
 
   async #register(signal: AbortSignal): Promise<void> {
-    const { ttl, timeout, value = hostname() } = this.#run.options;
-    const call = { timeoutMs: timeout, signal };
+    const { client, options } = this.#context;
+    const { key, value } = this.#options;
+    const call = { timeoutMs: options.timeoutMs, signal };
     if (this.#lease === undefined || this.#lease.keepAlive.signal.aborted) {
-      const { id } = await this.#client.grantLease(Math.round(ttl), call);
+      const { id } = await client.grantLease(Math.round(options.ttlMs), call);
       const keepAlive = new AbortController();
-      this.#client.keepLeaseAlive(id, keepAlive.signal).catch(() => keepAlive.abort());
+      client.keepLeaseAlive(id, keepAlive.signal).catch(() => keepAlive.abort());
       this.#lease = { id, keepAlive, hasKey: false };
     }
     const lease = this.#lease;
     const holder = lease.hasKey ? await this.#holder(lease, call) : 0;
     if (holder === 0) {
-      await this.#client.set(this.#key, value, { leaseId: lease.id, ...call });
+      await client.set(key, value, { leaseId: lease.id, ...call });
       lease.hasKey = true;
     }
     // If another instance holds the key, only report the conflict. Otherwise the two instances would keep overwriting
     // each other, triggering a reload in every watcher each time.
-    if (holder === 0 || holder === lease.id)
-      this.#notes.report(`${quoted(this.#key)} is registered`);
+    if (holder === 0 || holder === lease.id) this.#notes.report(`${quoted(key)} is registered`);
     else
       this.#notes.report(
-        `another instance has registered ${quoted(this.#key)}`,
+        `another instance has registered ${quoted(key)}`,
         'use a different key for each instance',
       );
   }
@@ -150,7 +144,8 @@ export class Registration {
    * lease still holds it.
    */
   async #holder(own: Lease, call: CallOptions): Promise<number> {
-    const item = await orFailure(this.#client.find(this.#key, call), ['PERMISSION_DENIED']);
+    const found = this.#context.client.find(this.#options.key, call);
+    const item = await orFailure(found, ['PERMISSION_DENIED']);
     return item instanceof MokvError ? own.id : (item?.leaseId ?? 0);
   }
 
@@ -160,6 +155,6 @@ export class Registration {
     this.#lease = undefined;
     lease.keepAlive.abort();
     // If the revoke fails, the lease will still expire after its TTL.
-    await orFailure(this.#client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));
+    await orFailure(this.#context.client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));
   }
 }

@@ -2,11 +2,10 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { revisionCondition } from '../../arguments/write-options.ts';
-import type { Keys } from './watched-keys.ts';
+import type { Keys } from './key-entries.ts';
 
 /**
- * One instance's attempt to apply a change, stored as JSON in the key NAME/status for `--rolling NAME`. Different mokv
+ * One instance's attempt to apply a change, stored as JSON in the key NAME/status for the rollout NAME. Different mokv
  * versions share this key, so fields may only be added.
  */
 export interface Attempt {
@@ -30,6 +29,12 @@ export interface Attempt {
 export interface StoredAttempt extends Attempt {
   readonly createRevision: number;
   readonly modRevision: number;
+}
+
+/** Returns a rollout's status key and lock name. */
+export function rolloutKeys(name: string): { readonly status: string; readonly turn: string } {
+  const folder = name.replace(/\/$/, '');
+  return { status: `${folder}/status`, turn: `${folder}/turn` };
 }
 
 export function digestsOf({ sections = [] }: Keys): Record<string, string> {
@@ -84,10 +89,9 @@ export class RolloutStatus {
   ): Promise<StoredAttempt> {
     const { state, reason, instance, revision, good_revision, changed, digests } = attempt;
     const fields = { state, reason, instance, revision, good_revision, changed, digests };
-    const condition = revisionCondition(old?.modRevision) ?? { type: 'absent' };
     const written = await this.#client.set(this.key, JSON.stringify(fields), {
       ...call,
-      condition,
+      condition: old ? { type: 'revision', revision: old.modRevision } : { type: 'absent' },
     });
     const createRevision = old?.createRevision ?? written.revision;
     return { ...fields, createRevision, modRevision: written.revision };

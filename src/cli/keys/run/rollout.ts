@@ -2,21 +2,21 @@ import { hostname } from 'node:os';
 import { dirname } from 'node:path/posix';
 import { lock } from '../../../client/keys/lock.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { hasCode, orFailure, unreachableCodes, wrapError } from '../../../shared/failures.ts';
 import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
-import type { Run } from '../../command-context.ts';
+import type { Keys } from './key-entries.ts';
 import {
   type Attempt,
   compareWithAttempt,
   digestsOf,
   RolloutStatus,
+  rolloutKeys,
   type StoredAttempt,
 } from './rollout-status.ts';
-import { type RunOptions, rolloutKeys } from './run-options.ts';
+import type { SupervisorContext } from './supervisor-context.ts';
 import { Trial, type TrialDeps } from './trial.ts';
-import { type Keys, pause } from './watched-keys.ts';
 import { checkWritePermission } from './write-permission.ts';
 
 const limits = {
@@ -25,16 +25,11 @@ const limits = {
   lastRecordMs: 2000,
 } as const;
 
-interface RolloutDeps extends TrialDeps {
-  readonly name: string;
-  readonly client: KvClient;
-}
-
-/** Coordinates --rolling: instances apply a change one at a time, and never apply values that have already failed. */
+/** Coordinates a rollout: instances apply a change one at a time, and never apply values that have already failed. */
 export class Rollout {
   readonly status: RolloutStatus;
-  readonly #run: Run<RunOptions>;
-  readonly #parts: RolloutDeps;
+  readonly #context: SupervisorContext;
+  readonly #parts: TrialDeps;
   readonly #lockName: string;
   readonly #instance: string;
   /**
@@ -43,18 +38,18 @@ export class Rollout {
    */
   #ownFailure: StoredAttempt | undefined;
 
-  constructor(run: Run<RunOptions>, parts: RolloutDeps) {
-    const { status, turn } = rolloutKeys(parts.name);
-    this.#run = run;
+  constructor(context: SupervisorContext, parts: TrialDeps) {
+    const { status, turn } = rolloutKeys(parts.rollout.name);
+    this.#context = context;
     this.#parts = parts;
-    this.status = new RolloutStatus(parts.client, status);
+    this.status = new RolloutStatus(context.client, status);
     this.#lockName = turn;
-    this.#instance = run.options.register ?? `${hostname()} (pid ${process.pid})`;
+    this.#instance = context.options.registration?.key ?? `${hostname()} (pid ${process.pid})`;
   }
 
   checkPermission(): Promise<void> {
     const keys = [this.status.key, `${this.#lockName}/0`];
-    return checkWritePermission(this.#run, this.#parts.client, keys).catch(this.#explainDenial);
+    return checkWritePermission(this.#context, keys).catch(this.#explainDenial);
   }
 
   /** Returns the failed or in-progress attempt for these keys, if any. Used at startup. */
@@ -70,15 +65,13 @@ export class Rollout {
    * leaves the service running with the last known good keys (`good`).
    */
   async update(good: Keys, read: () => Promise<Keys>, signal: AbortSignal): Promise<Keys> {
-    const { client, notes } = this.#parts;
+    const { client, options } = this.#context;
     const seen = await read();
     const step = await this.#nextStep(seen, await this.status.read(this.#call(signal)));
     if (step === 'none') return seen;
-    if (step === 'try') notes.report(`revision ${seen.revision}: waiting for the rollout lock`);
-    await using _lock = await lock(client, this.#lockName, {
-      ttlMs: this.#run.options.ttl,
-      signal,
-    });
+    if (step === 'try')
+      this.#parts.notes.report(`revision ${seen.revision}: waiting for the rollout lock`);
+    await using _lock = await lock(client, this.#lockName, { ttlMs: options.ttlMs, signal });
     const keys = await read();
     const last = await this.#readUnderLock(signal);
     const stepUnderLock = await this.#nextStep(keys, last);
@@ -117,7 +110,7 @@ export class Rollout {
       compareWithAttempt(own, keys) === 'same';
     if (!isOwnCurrent) this.#ownFailure = undefined;
     const relation = last && last.state !== 'ok' ? compareWithAttempt(last, keys) : 'unrelated';
-    if (!(await this.#parts.delivery.wouldChange(keys.entries))) {
+    if (!(await this.#parts.service.delivery.wouldChange(keys.entries))) {
       return relation === 'superseded' ? 'resume' : 'none';
     }
     if (relation === 'same' && last?.state === 'halted') throw this.haltedError(last);
@@ -142,7 +135,7 @@ export class Rollout {
     { good, keys, last }: { good: Keys; keys: Keys; last: StoredAttempt | undefined },
     signal: AbortSignal,
   ): Promise<void> {
-    const trial = new Trial(this.#run, this.#parts, signal);
+    const trial = new Trial(this.#parts, signal);
     const attempt = this.#createAttempt(good, keys);
     let recording: Promise<StoredAttempt> | undefined;
     try {
@@ -151,7 +144,7 @@ export class Rollout {
         await recording;
       });
     } catch (error) {
-      // The attempt failed before changing anything, e.g. in --validate.
+      // The attempt failed before changing anything, e.g. in validation.
       if (recording === undefined) throw error;
       const recorded = await recording.catch(() => undefined);
       const isAborted = recorded === undefined || (signal.aborted && !trial.hasDelivered);
@@ -211,7 +204,7 @@ export class Rollout {
       if (!(failure instanceof MokvError) || isLast) return;
       this.#parts.notes.reportError('failed to record the rollout result', failure);
       if (!retried.includes(failure.code)) return;
-      await pause(limits.recordRetryMs, signal);
+      await within(limits.recordRetryMs, signal);
     }
   }
 
@@ -230,6 +223,6 @@ export class Rollout {
   };
 
   #call(signal: AbortSignal): CallOptions {
-    return { timeoutMs: this.#run.options.timeout, signal };
+    return { timeoutMs: this.#context.options.timeoutMs, signal };
   }
 }

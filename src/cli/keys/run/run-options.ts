@@ -1,4 +1,4 @@
-import { constants } from 'node:os';
+import { constants, hostname } from 'node:os';
 import { dirname } from 'node:path/posix';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
@@ -13,22 +13,10 @@ import {
   parseWholeNumber,
   repeatable,
 } from '../../arguments/flags.ts';
-
-/**
- * Returns the --rolling timing options with their defaults. The flags themselves have no defaults, so that validation
- * can detect one being passed without --rolling.
- */
-export function rolloutTimes({
-  drain = 5000,
-  minUptime = 5000,
-  startTimeout = 60_000,
-}: RunOptions): {
-  readonly drain: number;
-  readonly minUptime: number;
-  readonly startTimeout: number;
-} {
-  return { drain, minUptime, startTimeout };
-}
+import type { Run } from '../../command-context.ts';
+import { rolloutKeys } from './rollout-status.ts';
+import type { Hook } from './shell-command.ts';
+import type { TemplatePaths } from './templates/template-files.ts';
 
 export const runFlags = Object.entries({
   'Keys:': [
@@ -132,7 +120,57 @@ function parseSignal(text: string): NodeJS.Signals {
   throw new InvalidArgumentError('Expected a signal name, such as HUP or USR1.');
 }
 
-export function setsVariables({ env, dir, template }: RunOptions): boolean {
+/** Applies the defaults that the flags don't declare, so that `checkOptions` can tell whether a flag was passed. */
+export function toSupervisorOptions(options: Run<RunOptions>['options']) {
+  const { prefix = [], allowEmpty, once, withholdCredentials, dir, mode } = options;
+  const { keepNames, allowVar: allowed, skipVar: skipped } = options;
+  const { register: key, value = hostname(), checkFailures = 1, rolling: name } = options;
+  const { drain: drainMs = 5000, minUptime: minUptimeMs = 5000 } = options;
+  const startTimeoutMs = options.startTimeout ?? 60_000;
+  return {
+    prefixes: prefix,
+    allowEmpty,
+    once,
+    variables: setsVariables(options) ? { keepNames, allowed, skipped } : undefined,
+    withholdCredentials,
+    dir,
+    mode,
+    validate: toHook('--validate', options.validate),
+    reload: toHook('--reload', options.reload),
+    reloadSignal: options.signal,
+    check: toHook('--check', options.check),
+    registration: key ? { key, value, checkFailures } : undefined,
+    rollout: name ? { name, drainMs, minUptimeMs, startTimeoutMs } : undefined,
+    settleMs: options.settle,
+    graceMs: options.grace,
+    ttlMs: options.ttl,
+    timeoutMs: options.timeout,
+  };
+}
+
+function toHook(name: string, command: string | undefined): Hook | undefined {
+  return command ? { name, command } : undefined;
+}
+
+/**
+ * Matches output paths that refer to stdout. They must not be replaced like regular files: if stdout is redirected to a
+ * log file, that would destroy the log.
+ */
+const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
+
+export function parseTemplateFlag({ template = [], once }: RunOptions): TemplatePaths[] {
+  return template.map((given) => {
+    const [source, target, more] = given.split(':');
+    if (source && target !== '' && more === undefined && (target || once))
+      return { source, target: standardOutput.test(target ?? '') ? undefined : target };
+    throw usageError(
+      `invalid --template ${quoted(given)}: expected IN:OUT`,
+      'use --reload to run a command; with --once, omit :OUT to print the result',
+    );
+  });
+}
+
+function setsVariables({ env, dir, template }: RunOptions): boolean {
   return env ?? (dir === undefined && template === undefined);
 }
 
@@ -162,12 +200,6 @@ export function checkOptions(options: RunOptions, words: readonly string[]): voi
         'with --signal or --reload (and without --env)',
     );
   }
-}
-
-/** Returns the status key and lock name for `--rolling NAME`. */
-export function rolloutKeys(name: string): { readonly status: string; readonly turn: string } {
-  const folder = name.replace(/\/$/, '');
-  return { status: `${folder}/status`, turn: `${folder}/turn` };
 }
 
 function checkRolling(name: string, { prefix = [], register }: RunOptions): void {

@@ -289,6 +289,26 @@ describe('files', () => {
     expect([stdout, read('real'), modeOf('real')]).toEqual(['1\r\n', '1\r\n', 0o664]);
   });
 
+  it('follow links to OUT and the cache after they are retargeted', async () => {
+    symlinkSync('out-1', at('out'));
+    symlinkSync('cache-1', at('cache'));
+    start('--prefix c/ --template ~/in:~/out --cache ~/cache');
+    await expect.poll(() => read('cache-1')).toContain('mokv_run_cache');
+    for (const name of ['out', 'cache']) {
+      rmSync(at(name));
+      symlinkSync(`${name}-2`, at(name));
+    }
+    cluster.setKeys({ 'c/a': '2' });
+    await expect.poll(() => read('cache-2')).toContain('mokv_run_cache');
+    expect(['out-1', 'out-2'].map(read)).toEqual(['1', '2']);
+  });
+
+  it('are rejected for a dangling link from OUT to the cache', async () => {
+    symlinkSync('cache', at('out'));
+    const line = '--prefix c/ --template ~/in:~/out --once --cache ~/cache';
+    await expectRefusal(line, 2, 'specified more than once');
+  });
+
   it('are printed if OUT is /dev/stdout', async () => {
     expect(await run('--prefix c/ --once --template ~/in:/dev/stdout')).toMatchObject({
       exit: 0,

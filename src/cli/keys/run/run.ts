@@ -1,14 +1,20 @@
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { warnAboutConsumedFlags } from '../../arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { ReportedExit } from '../../exit-codes.ts';
-import { formatStderrMessage } from '../../output/output.ts';
-import { Launcher } from '../../programs/launcher.ts';
-import { Delivery } from './delivery.ts';
+import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
+import { noteWriter, write } from '../../output/output.ts';
+import { connectionListeners } from '../connection-listeners.ts';
 import { CacheFile } from './files/cache-file.ts';
-import { checkOptions, type RunOptions, runFlags } from './run-options.ts';
-import { Supervisor } from './supervisor.ts';
+import {
+  checkOptions,
+  parseTemplateFlag,
+  type RunOptions,
+  runFlags,
+  toSupervisorOptions,
+} from './run-options.ts';
+import { supervise } from './supervisor.ts';
 import { readTemplates } from './templates/template-files.ts';
 
 export const command = defineCommand({
@@ -38,17 +44,27 @@ Anyone with write access to the prefix controls the program.`,
 });
 
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
-  const { options } = run;
-  checkOptions(options, words);
+  const { options: flags, signal, stdout, stderr } = run;
+  checkOptions(flags, words);
   await warnAboutConsumedFlags(run, words);
-  const templates = await readTemplates(options, (message, hint) => {
-    run.stderr.write(formatStderrMessage(message, hint));
-  });
-  const cache = options.cache ? await CacheFile.open(run, options.cache) : undefined;
-  await using launcher = await Launcher.open(run);
-  const delivery = new Delivery(run, launcher, templates);
-  const exit = await withClient(run, (client) =>
-    new Supervisor(run, client, { words, launcher, delivery, cache }).run(),
+  const note = noteWriter(run);
+  const templates = await readTemplates(parseTemplateFlag(flags), flags.cache, note);
+  const cache = flags.cache ? await openCache(run, flags.cache) : undefined;
+  const options = { ...toSupervisorOptions(flags), words, templates, cache };
+  const print = (text: string): Promise<void> => write(stdout, text);
+  const reporter = { note, print, validateOutput: stderr, ...connectionListeners(run) };
+  const outcome = await withClient(run, (client) =>
+    supervise({ client, options, signal, reporter }),
   );
-  if (exit !== 0) throw new ReportedExit(exit);
+  if (outcome === 'interrupted') throw new ReportedExit(exitCodeOfSignal(signal.reason));
+  if (outcome !== 'delivered' && outcome !== 0) throw new ReportedExit(outcome);
+}
+
+async function openCache(
+  { environment, options }: Run<RunOptions>,
+  path: string,
+): Promise<CacheFile> {
+  const { clusterId, endpoints } = await resolveConnection(environment, options);
+  const cluster = clusterId ?? endpoints.value.toSorted();
+  return CacheFile.open(path, { cluster, prefixes: options.prefix });
 }

@@ -1,20 +1,18 @@
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { LinkedAbortController, onAbort, race } from '../../../shared/async/abort.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
-import type { Run } from '../../command-context.ts';
-import { exitCodeOfSignal } from '../../exit-codes.ts';
 import type { Launcher } from '../../programs/launcher.ts';
 import type { Program } from '../../programs/program.ts';
-import type { Delivery, DeliveryChanges } from './delivery.ts';
+import { Delivery, type DeliveryChanges } from './delivery.ts';
 import { type HealthCheck, runCheck } from './health-check.ts';
-import type { Registration } from './registration.ts';
-import { type RunOptions, rolloutTimes } from './run-options.ts';
-import { runShellCommand } from './shell-command.ts';
-import { pause } from './watched-keys.ts';
+import { Registration } from './registration.ts';
+import { runHook } from './shell-command.ts';
+import type { SupervisorContext } from './supervisor-context.ts';
 
 const limits = {
-  /** Minimum uptime before sending --signal, which would kill a program that hasn't installed its handler yet. */
+  /** Minimum uptime before the reload signal, which would kill a program that hasn't installed its handler yet. */
   startMs: 1000,
   checkIntervalMs: 500,
 } as const;
@@ -24,20 +22,15 @@ const withoutCredentials = Object.fromEntries(
   credentialKeys.map((key) => [variableNames[key], undefined]),
 );
 
-export interface ServiceDeps {
-  readonly words: readonly string[];
-  readonly launcher: Launcher;
-  readonly delivery: Delivery;
-  readonly registration: Registration | undefined;
-}
-
-/** The process that consumes the keys: either the program after `--`, across restarts, or an external daemon. */
+/** The process that consumes the keys: either the supervised program, across restarts, or an external daemon. */
 export class Service {
   /** The files have changed since the service last loaded them. */
   isReloadDue = false;
-  readonly #run: Run<RunOptions>;
-  readonly #parts: ServiceDeps;
-  readonly #exit = Promise.withResolvers<number>();
+  readonly delivery: Delivery;
+  readonly registration: Registration | undefined;
+  readonly #context: SupervisorContext;
+  readonly #launcher: Launcher;
+  readonly #exit = Promise.withResolvers<number | undefined>();
   #program: Program | undefined;
   /** Aborted when the current program exits, with an error as the reason. */
   #running = new AbortController();
@@ -45,23 +38,30 @@ export class Service {
   #isOnTrial = false;
   #hasExited = false;
 
-  constructor(run: Run<RunOptions>, parts: ServiceDeps) {
-    this.#run = run;
-    this.#parts = parts;
+  constructor(context: SupervisorContext, launcher: Launcher) {
+    const { registration } = context.options;
+    this.delivery = new Delivery(context, launcher);
+    this.registration = registration && new Registration(context, registration);
+    this.#context = context;
+    this.#launcher = launcher;
   }
 
   get hasProgram(): boolean {
-    return this.#parts.words.length > 0;
+    return this.#context.options.words.length > 0;
   }
 
-  /** Starts and registers the service. Resolves with mokv's exit code when the program exits, or after a signal. */
-  async run(): Promise<number> {
-    const { signal } = this.#run;
+  get hasCheck(): boolean {
+    return this.#context.options.check !== undefined;
+  }
+
+  /** Starts and registers the service. Resolves with the program's exit code, or on abort if there is no program. */
+  async run(): Promise<number | undefined> {
+    const { signal } = this.#context;
     if (this.hasProgram) this.#launch();
     void this.register();
     using _ = onAbort(signal, () => {
       void this.deregister();
-      this.#exit.resolve(this.#program?.exited ?? exitCodeOfSignal(signal.reason));
+      this.#exit.resolve(this.#program?.exited);
     });
     try {
       return await this.#exit.promise;
@@ -71,21 +71,21 @@ export class Service {
     }
   }
 
-  /** Registers the service. Resolves when the --register key is written, or when `deregister` is called. */
+  /** Registers the service. Resolves when the key is written, or when `deregister` is called. */
   async register(): Promise<void> {
-    if (!this.#isStopping) await this.#parts.registration?.start(this.#check);
+    if (!this.#isStopping) await this.registration?.start(this.#check);
   }
 
   /** Returns true if the service was registered. */
   async deregister(): Promise<boolean> {
-    return (await this.#parts.registration?.stop()) ?? false;
+    return (await this.registration?.stop()) ?? false;
   }
 
   needsRestart(changed: DeliveryChanges): boolean {
-    const { signal, reload } = this.#run.options;
+    const { reloadSignal, reload } = this.#context.options;
     if (!this.hasProgram) return false;
     const hasCrashed = this.#isOnTrial && this.#running.signal.aborted;
-    return hasCrashed || changed.variables || (changed.files && !(signal || reload));
+    return hasCrashed || changed.variables || (changed.files && !(reloadSignal || reload));
   }
 
   /**
@@ -97,26 +97,22 @@ export class Service {
     return this.#restarting;
   }
 
-  /** Sends --signal or runs --reload if the files have changed. */
+  /** Sends the reload signal or runs the reload hook if the files have changed. */
   async reload(signal: AbortSignal): Promise<void> {
     if (!this.isReloadDue) return;
-    const { options } = this.#run;
-    const { launcher, delivery } = this.#parts;
+    const { reloadSignal, reload } = this.#context.options;
     const program = this.#program;
-    if (options.signal && program) {
-      await pause(Math.max(program.startedAt + limits.startMs - performance.now(), 0), signal);
-      if (!signal.aborted && !this.#restarting) program.signal(options.signal);
+    if (reloadSignal && program) {
+      await within(Math.max(program.startedAt + limits.startMs - performance.now(), 0), signal);
+      if (!signal.aborted && !this.#restarting) program.signal(reloadSignal);
     }
-    if (options.reload) {
-      const { variables } = delivery;
-      const hook = { flag: '--reload', command: options.reload, variables, signal };
-      await runShellCommand(launcher, hook);
-    }
+    const { variables } = this.delivery;
+    if (reload) await runHook(this.#launcher, reload, { variables, signal });
     this.#markLoaded();
   }
 
   /**
-   * Starts trying out new values for --rolling. Until `endTrial`, restarts don't register the service, and mokv keeps
+   * Starts trying out new values in a rollout. Until `endTrial`, restarts don't register the service, and mokv keeps
    * running if the program exits.
    */
   beginTrial(): void {
@@ -139,31 +135,30 @@ export class Service {
     either.signal.throwIfAborted();
   }
 
-  /** Rejects with UNHEALTHY if --check does not pass within --start-timeout. */
-  async waitUntilHealthy(signal: AbortSignal): Promise<void> {
-    const { startTimeout } = rolloutTimes(this.#run.options);
-    const deadline = performance.now() + startTimeout;
+  /** Rejects with UNHEALTHY if the health check does not pass in time. */
+  async waitUntilHealthy(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    const deadline = performance.now() + timeoutMs;
     while (!signal.aborted) {
       const failure = await this.#check(signal);
       if (failure === undefined) return;
       if (performance.now() > deadline) {
-        const message = `not healthy within ${formatTtl(startTimeout)}: ${failure.message}`;
+        const message = `not healthy within ${formatTtl(timeoutMs)}: ${failure.message}`;
         throw new MokvError('UNHEALTHY', message);
       }
-      await pause(limits.checkIntervalMs, signal);
+      await within(limits.checkIntervalMs, signal);
     }
   }
 
   get #isStopping(): boolean {
-    return this.#hasExited || this.#run.signal.aborted;
+    return this.#hasExited || this.#context.signal.aborted;
   }
 
   readonly #check: HealthCheck = (signal) =>
-    runCheck(this.#parts.launcher, this.#run.options, this.#parts.delivery.variables, signal);
+    runCheck(this.#launcher, this.#context.options, this.delivery.variables, signal);
 
   #markLoaded(): void {
     this.isReloadDue = false;
-    this.#parts.delivery.pendingReload?.clear();
+    this.delivery.pendingReload?.clear();
   }
 
   async #restart(): Promise<void> {
@@ -179,10 +174,12 @@ export class Service {
   }
 
   #launch(): void {
-    const { grace, withholdCredentials } = this.#run.options;
-    const { launcher, words, delivery } = this.#parts;
-    const variables = { ...(withholdCredentials && withoutCredentials), ...delivery.variables };
-    const program = launcher.startMain({ words, variables, graceMs: grace });
+    const { words, graceMs, withholdCredentials } = this.#context.options;
+    const variables = {
+      ...(withholdCredentials && withoutCredentials),
+      ...this.delivery.variables,
+    };
+    const program = this.#launcher.startMain({ words, variables, graceMs });
     const running = new AbortController();
     this.#program = program;
     this.#running = running;

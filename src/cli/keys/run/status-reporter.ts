@@ -1,33 +1,28 @@
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { unreachableCodes } from '../../../shared/failures.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { formatStderrMessage } from '../../output/output.ts';
+import type { Reporter } from './supervisor-context.ts';
 
-/** Prints status messages to stderr, suppressing consecutive repeats of the same state. */
+/** Reports status messages, suppressing consecutive repeats of the same state. */
 export class StatusReporter {
-  readonly #context: CommandContext;
+  readonly #reporter: Reporter;
   #last: string | undefined;
 
-  constructor(context: CommandContext) {
-    this.#context = context;
+  constructor(reporter: Reporter) {
+    this.#reporter = reporter;
   }
 
   report(message: string, hint?: string, state = message): void {
-    if (state !== this.#last) this.#context.stderr.write(formatStderrMessage(message, hint));
+    if (state !== this.#last) this.#reporter.note(message, hint);
     this.#last = state;
   }
 
   reportError(consequence: string, error: unknown): void {
     const message = `${consequence}: ${messageOf(error)}`;
-    if (!(error instanceof MokvError)) this.report(message);
+    const known = error instanceof MokvError ? error : undefined;
     // The text of a connection error varies between attempts. To avoid printing every attempt, detect repeats by the
     // message prefix alone (`consequence`, e.g. "change not applied").
-    else
-      this.report(
-        message,
-        error.hint,
-        unreachableCodes.includes(error.code) ? consequence : message,
-      );
+    const isUnreachable = known && unreachableCodes.includes(known.code);
+    this.report(message, known?.hint, isUnreachable ? consequence : message);
   }
 
   /** Returns a `catch` handler that reports the error unless the signal has aborted. */

@@ -1,20 +1,18 @@
-import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { backoffMs } from '../../../shared/async/backoff.ts';
+import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure, unreachableCodes } from '../../../shared/failures.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { Run } from '../../command-context.ts';
-import { exitCodeOfSignal } from '../../exit-codes.ts';
-import type { Delivery, DeliveryChanges } from './delivery.ts';
-import type { CacheFile } from './files/cache-file.ts';
-import { checkNoSectionIsLost, isEmpty } from './lost-sections.ts';
-import { Registration } from './registration.ts';
+import { Launcher } from '../../programs/launcher.ts';
+import type { DeliveryChanges } from './delivery.ts';
+import type { Keys } from './key-entries.ts';
+import { checkNoSectionIsLost } from './lost-sections.ts';
 import { Rollout } from './rollout.ts';
-import { type RunOptions, rolloutTimes } from './run-options.ts';
-import { Service, type ServiceDeps } from './service.ts';
+import { Service } from './service.ts';
 import { StatusReporter } from './status-reporter.ts';
-import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
+import type { SupervisorContext } from './supervisor-context.ts';
+import { WatchedKeys } from './watched-keys.ts';
 
 /**
  * Backoff for retrying a failed update. Updates are retried even if no key has changed, since the cause may be
@@ -22,89 +20,81 @@ import { type Keys, pause, WatchedKeys } from './watched-keys.ts';
  */
 const limits = { retry: { initialMs: 2000, maxMs: 60_000 } } as const;
 
-interface SupervisorDeps extends Omit<ServiceDeps, 'registration'> {
-  readonly cache: CacheFile | undefined;
+/** The program's exit code, unless the supervisor has no program or was interrupted before starting it. */
+type Outcome = number | 'interrupted' | 'delivered';
+
+/**
+ * Delivers keys to a service and keeps them up to date, until its program exits or the signal aborts. A failure before
+ * the program starts is thrown; later ones are only reported.
+ */
+export async function supervise(context: SupervisorContext): Promise<Outcome> {
+  await using launcher = await Launcher.open(context.signal, context.reporter.note);
+  return await new Supervisor(context, launcher).run();
 }
 
-/** The main loop of `mokv run`. A failure before the program starts is fatal; later ones are only reported. */
-export class Supervisor {
-  readonly #run: Run<RunOptions>;
-  readonly #client: KvClient;
-  readonly #delivery: Delivery;
-  readonly #cache: CacheFile | undefined;
+class Supervisor {
+  readonly #context: SupervisorContext;
   readonly #keys: WatchedKeys;
-  readonly #registration: Registration | undefined;
   readonly #service: Service;
   readonly #rollout: Rollout | undefined;
   readonly #notes: StatusReporter;
   /** The keys that the service is currently using. */
   #accepted: Keys = { revision: 0, entries: [] };
-  /**
-   * Whether the initial keys may be written to the --cache file. With --rolling, the service must first have been
-   * healthy with them.
-   */
+  /** Whether the initial keys may be cached. With rollouts, the service must first have been healthy with them. */
   #isVerified: boolean;
   #isHeldBack = false;
 
-  constructor(
-    run: Run<RunOptions>,
-    client: KvClient,
-    { words, launcher, delivery, cache }: SupervisorDeps,
-  ) {
-    const { register, rolling: name } = run.options;
-    const registration = register ? new Registration(run, client, register) : undefined;
-    const service = new Service(run, { words, launcher, delivery, registration });
-    const notes = new StatusReporter(run);
-    this.#run = run;
-    this.#client = client;
-    this.#delivery = delivery;
-    this.#cache = cache;
-    this.#keys = new WatchedKeys(run, client);
-    this.#registration = registration;
+  constructor(context: SupervisorContext, launcher: Launcher) {
+    const { rollout } = context.options;
+    const service = new Service(context, launcher);
+    const notes = new StatusReporter(context.reporter);
+    this.#context = context;
+    this.#keys = new WatchedKeys(context);
     this.#service = service;
-    this.#rollout = name ? new Rollout(run, { name, client, delivery, service, notes }) : undefined;
+    this.#rollout = rollout && new Rollout(context, { rollout, service, notes });
     this.#notes = notes;
-    this.#isVerified = name === undefined;
+    this.#isVerified = rollout === undefined;
   }
 
-  /** Resolves with the exit code. */
-  async run(): Promise<number> {
-    const { options, signal } = this.#run;
+  async run(): Promise<Outcome> {
+    const { options, signal } = this.#context;
     await this.#start();
-    if (signal.aborted) return exitCodeOfSignal(signal.reason);
+    if (signal.aborted) return 'interrupted';
     if (options.once && !this.#service.hasProgram) {
       await this.#service.reload(signal);
-      return 0;
+      return 'delivered';
     }
     using exited = new LinkedAbortController(signal);
     const active = exited.signal;
     const exit = this.#service.run().finally(() => exited.abort());
-    const isFollowing = options.prefix !== undefined && !options.once;
+    const isFollowing = options.prefixes.length > 0 && !options.once;
     await Promise.allSettled([
       exit,
       isFollowing && this.#follow(active),
       this.#verifyInitialKeys(active),
     ]);
-    return exit;
+    return (await exit) ?? 'interrupted';
   }
 
   async #start(): Promise<void> {
-    const { options, signal } = this.#run;
+    const { options, signal } = this.#context;
     const [read] = await Promise.all([
-      options.prefix && orFailure(this.#readAtStart(), unreachableCodes),
-      this.#registration?.check(),
+      options.prefixes.length > 0 && orFailure(this.#readAtStart(), unreachableCodes),
+      this.#service.registration?.check(),
       this.#rollout?.checkPermission(),
     ]);
-    if (read === undefined) return;
+    if (read === false) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
-    const changed = await this.#delivery.deliver(keys.entries, { signal });
+    const changed = await this.#service.delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;
-    for (const { prefix } of options.allowEmpty ? [] : (keys.sections?.filter(isEmpty) ?? [])) {
-      this.#notes.report(`no keys found under ${quoted(prefix)}; starting anyway`);
+    for (const { prefix, keys: found } of options.allowEmpty ? [] : (keys.sections ?? [])) {
+      if (found.size === 0)
+        this.#notes.report(`no keys found under ${quoted(prefix)}; starting anyway`);
     }
-    if (keys === read && this.#isVerified) await this.#cache?.save(keys);
+    if (keys === read && this.#isVerified) await options.cache?.save(keys);
     if (this.#service.hasProgram) return;
-    this.#service.isReloadDue = changed.files || (this.#delivery.pendingReload?.isSet ?? false);
+    this.#service.isReloadDue =
+      changed.files || (this.#service.delivery.pendingReload?.isSet ?? false);
     if (!options.once) this.#notes.report(`revision ${keys.revision}: files written`);
   }
 
@@ -113,7 +103,7 @@ export class Supervisor {
    * revision.
    */
   async #readAtStart(): Promise<Keys> {
-    const { signal } = this.#run;
+    const { signal } = this.#context;
     const keys = await this.#keys.read(signal);
     const attempt = await this.#rollout?.findUnverifiedAttempt(keys, signal);
     if (!attempt || !this.#rollout) return keys;
@@ -129,24 +119,26 @@ export class Supervisor {
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
-    if (this.#cache === undefined) throw failure;
-    const keys = await this.#cache.load(failure);
+    const { cache } = this.#context.options;
+    if (cache === undefined) throw failure;
+    const keys = await cache.load(failure);
     this.#notes.report(`using cached keys from revision ${keys.revision}: ${failure.message}`);
     return keys;
   }
 
   async #verifyInitialKeys(signal: AbortSignal): Promise<void> {
-    if (this.#isVerified) return;
-    const { changeCount } = this.#delivery;
+    const { rollout, check } = this.#context.options;
+    if (rollout === undefined) return;
+    const { changeCount } = this.#service.delivery;
     await this.#service.whileRunning(signal, async (running) => {
-      await pause(rolloutTimes(this.#run.options).minUptime, running);
-      const failure = await orFailure(this.#service.waitUntilHealthy(running));
-      if (running.aborted || this.#delivery.changeCount > changeCount) return;
+      await within(rollout.minUptimeMs, running);
+      const failure = await orFailure(
+        this.#service.waitUntilHealthy(rollout.startTimeoutMs, running),
+      );
+      if (running.aborted || this.#service.delivery.changeCount > changeCount) return;
       if (failure) {
-        this.#notes.report(
-          failure.message,
-          'until --check passes, every change will halt the rollout',
-        );
+        const hint = `until ${check?.name} passes, every change will halt the rollout`;
+        this.#notes.report(failure.message, hint);
         return;
       }
       this.#isVerified = true;
@@ -156,10 +148,10 @@ export class Supervisor {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const service = this.#service;
-    this.#keys.watch(signal);
+    for (const prefix of this.#context.options.prefixes) void this.#keys.watch(prefix, signal);
     // Watch the status key too, because deleting it retries a halted rollout.
     if (this.#rollout)
-      this.#keys.watchExtraPrefix(this.#rollout.status.key, () => this.#isHeldBack, signal);
+      void this.#keys.watch(this.#rollout.status.key, signal, () => this.#isHeldBack);
     let retries = 0;
     while (!signal.aborted) {
       await service
@@ -177,28 +169,28 @@ export class Supervisor {
 
   async #update(signal: AbortSignal): Promise<void> {
     const wasHeldBack = this.#isHeldBack;
-    const { changeCount } = this.#delivery;
+    const { changeCount } = this.#service.delivery;
     this.#isHeldBack = true;
     const keys = await (this.#rollout?.update(this.#accepted, () => this.#read(signal), signal) ??
       this.#applyNow(signal));
     this.#isHeldBack = false;
     this.#accepted = keys;
-    if (this.#delivery.changeCount > changeCount) this.#isVerified = true;
+    if (this.#service.delivery.changeCount > changeCount) this.#isVerified = true;
     else if (wasHeldBack) this.#notes.report(`revision ${keys.revision}: up to date again`);
     if (this.#isVerified) await this.#saveCache(signal);
   }
 
   async #read(signal: AbortSignal): Promise<Keys> {
-    const { allowEmpty, timeout } = this.#run.options;
+    const { client, options } = this.#context;
     const change = { before: this.#accepted, after: await this.#keys.read(signal) };
-    if (!allowEmpty)
-      await checkNoSectionIsLost(this.#client, change, { timeoutMs: timeout, signal });
+    if (!options.allowEmpty)
+      await checkNoSectionIsLost(client, change, { timeoutMs: options.timeoutMs, signal });
     return change.after;
   }
 
   async #applyNow(signal: AbortSignal): Promise<Keys> {
     const keys = await this.#read(signal);
-    const changed = await this.#delivery.deliver(keys.entries, { signal });
+    const changed = await this.#service.delivery.deliver(keys.entries, { signal });
     if (changed.files || changed.variables)
       this.#notes.report(`revision ${keys.revision}: ${this.#notifyService(changed)}`);
     return keys;
@@ -206,19 +198,19 @@ export class Supervisor {
 
   /** Triggers a restart or reload, and returns a description of the action. */
   #notifyService(changed: DeliveryChanges): string {
-    const { signal, reload } = this.#run.options;
+    const { reloadSignal, reload } = this.#context.options;
     const isRestart = this.#service.needsRestart(changed);
     this.#service.isReloadDue = !isRestart;
     if (isRestart) {
       void this.#service.restart();
       return 'restarting the program';
     }
-    if (signal) return `sending ${signal}`;
+    if (reloadSignal) return `sending ${reloadSignal}`;
     return reload ? 'reloading' : 'files written';
   }
 
   async #saveCache(signal: AbortSignal): Promise<void> {
-    await this.#cache
+    await this.#context.options.cache
       ?.save(this.#accepted)
       .catch(this.#notes.onFailure('cannot update the cache', signal));
   }

@@ -1,16 +1,15 @@
 import { within } from '../../../shared/async/within.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import type { Run } from '../../command-context.ts';
-import type { Delivery, DeliveryChanges } from './delivery.ts';
-import { type RunOptions, rolloutTimes } from './run-options.ts';
+import type { DeliveryChanges } from './delivery.ts';
+import type { Keys } from './key-entries.ts';
 import type { Service } from './service.ts';
 import type { StatusReporter } from './status-reporter.ts';
-import { type Keys, pause } from './watched-keys.ts';
+import type { RolloutOptions } from './supervisor-context.ts';
 
 const limits = { registeredMs: 1000 } as const;
 
 export interface TrialDeps {
-  readonly delivery: Delivery;
+  readonly rollout: RolloutOptions;
   readonly service: Service;
   readonly notes: StatusReporter;
 }
@@ -19,31 +18,29 @@ export interface TrialDeps {
 export class Trial {
   /** True once the new keys have been delivered to the service. */
   hasDelivered = false;
-  readonly #options: RunOptions;
   readonly #parts: TrialDeps;
   readonly #signal: AbortSignal;
 
-  constructor({ options }: Run<RunOptions>, parts: TrialDeps, signal: AbortSignal) {
-    this.#options = options;
+  constructor(parts: TrialDeps, signal: AbortSignal) {
     this.#parts = parts;
     this.#signal = signal;
   }
 
   /**
-   * Applies the new keys to the service. `begin` is called after --validate passes and before anything is changed. If a
+   * Applies the new keys to the service. `begin` is called after validation passes and before anything is changed. If a
    * later step fails, the caller must call `rollBack`.
    */
   async apply(keys: Keys, begin: () => Promise<void>): Promise<void> {
-    const { delivery, service, notes } = this.#parts;
+    const { rollout, service, notes } = this.#parts;
     const signal = this.#signal;
-    const changed = await delivery.deliver(keys.entries, {
+    const changed = await service.delivery.deliver(keys.entries, {
       signal,
       // Drain traffic before the files are replaced, because the program may read them at any time.
       beforeChange: async () => {
         await begin();
         service.beginTrial();
         notes.report(`revision ${keys.revision}: applying`);
-        if (await service.deregister()) await pause(rolloutTimes(this.#options).drain, signal);
+        if (await service.deregister()) await within(rollout.drainMs, signal);
         signal.throwIfAborted();
       },
     });
@@ -58,13 +55,13 @@ export class Trial {
    * program's exit code.
    */
   async rollBack(good: Keys, why: string): Promise<void> {
-    const { delivery, service, notes } = this.#parts;
+    const { service, notes } = this.#parts;
     const signal = this.#signal;
     try {
       if (!signal.aborted) notes.report(`${why}; rolling back to revision ${good.revision}`);
       await service.deregister();
       // Restore the files even during shutdown, so a daemon doesn't load the bad ones later.
-      const changed = await delivery.deliver(good.entries, { signal, isValidated: true });
+      const changed = await service.delivery.deliver(good.entries, { signal, isValidated: true });
       const failure = signal.aborted ? undefined : await orFailure(this.#load(changed));
       if (failure && !signal.aborted) {
         const hint =
@@ -80,25 +77,23 @@ export class Trial {
 
   /** Restarts or reloads the service, and registers it once it is healthy. */
   async #load(changed: DeliveryChanges): Promise<void> {
-    const { service } = this.#parts;
-    const { check } = this.#options;
-    const { minUptime } = rolloutTimes(this.#options);
+    const { service, rollout } = this.#parts;
     const isRestart = service.needsRestart(changed);
     service.isReloadDue ||= changed.files;
     await (isRestart ? service.restart() : service.reload(this.#signal));
     await service.whileRunning(this.#signal, async (signal) => {
-      const uptime = pause(minUptime, signal);
-      // Unless the program was restarted and has a --check command, wait for --min-uptime first. Right after a reload,
-      // a health check could pass against the old configuration.
-      if (check === undefined || !isRestart) await uptime;
-      await service.waitUntilHealthy(signal);
+      const uptime = within(rollout.minUptimeMs, signal);
+      // Unless the program was restarted and has a health check, wait for the minimum uptime first. Right after a
+      // reload, a health check could pass against the old configuration.
+      if (!service.hasCheck || !isRestart) await uptime;
+      await service.waitUntilHealthy(rollout.startTimeoutMs, signal);
       if (signal.aborted) return;
       const registered = service.register().then(() => true);
-      // Repeat the health check after --min-uptime, since a program may crash or hang only under traffic. Keep checking
-      // until registration completes: an unhealthy program is never registered, so waiting for registration alone could
-      // block forever.
+      // Repeat the health check after the minimum uptime, since a program may crash or hang only under traffic. Keep
+      // checking until registration completes: an unhealthy program is never registered, so waiting for registration
+      // alone could block forever.
       await uptime;
-      do await service.waitUntilHealthy(signal);
+      do await service.waitUntilHealthy(rollout.startTimeoutMs, signal);
       while (!signal.aborted && !(await within(limits.registeredMs, registered)));
     });
   }

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { childEnvironment } from '../../../shared/child-environment.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { compilePattern } from '../../../shared/keys/key-pattern.ts';
@@ -8,8 +9,7 @@ import {
   variableName,
   verbatimName,
 } from '../../../shared/keys/variable-names.ts';
-import type { RunOptions } from './run-options.ts';
-import { type Entry, invalidKeyError } from './watched-keys.ts';
+import { type Entry, invalidKeyError } from './key-entries.ts';
 
 /**
  * Environment size limits. Above them, the OS might fail to start the new process after the old one has already been
@@ -54,27 +54,34 @@ interface ResolvedVariables {
   readonly renamed: string | undefined;
 }
 
-type Naming = Pick<RunOptions, 'prefix' | 'keepNames' | 'allowVar' | 'skipVar'>;
+export interface VariableOptions {
+  readonly keepNames?: boolean | undefined;
+  /** Patterns for the protected variables that keys may set. */
+  readonly allowed?: readonly string[] | undefined;
+  readonly skipped?: readonly string[] | undefined;
+}
 
 export function buildVariables(
   entries: readonly Entry[],
-  naming: Naming,
-  inherited: NodeJS.ProcessEnv,
+  prefixes: readonly string[],
+  options: VariableOptions,
 ): ResolvedVariables {
-  const named = byName(entries, naming);
-  const renamed = naming.keepNames ? undefined : describeRenamed(named);
+  const inherited = childEnvironment({});
+  const named = byName(entries, prefixes, options);
+  const renamed = options.keepNames ? undefined : describeRenamed(named);
   const shadowed = [...named.keys()].filter((name) => Object.hasOwn(inherited, name));
   for (const name of shadowed) named.delete(name);
-  checkProtectedNames(named, createMatcher(naming.allowVar));
+  checkProtectedNames(named, createMatcher(options.allowed));
   return { variables: decodeValues(named), shadowed, renamed };
 }
 
 function byName(
   entries: readonly Entry[],
-  { prefix: prefixes = [], keepNames, skipVar }: Naming,
+  prefixes: readonly string[],
+  { keepNames, skipped }: VariableOptions,
 ): Map<string, Entry> {
   const nameOf = keepNames ? verbatimName : variableName;
-  const isSkipped = createMatcher(skipVar);
+  const isSkipped = createMatcher(skipped);
   const wanted = entries.filter((entry) => !isSkipped(nameOf(entry.name) ?? entry.name, entry));
   try {
     return new Map(
@@ -91,10 +98,7 @@ function byName(
 
 type Matcher = (variable: string, entry: Entry) => boolean;
 
-/**
- * Creates a matcher for --allow-var or --skip-var patterns. A pattern can match the environment variable's name, or the
- * key it comes from, with or without the key prefix.
- */
+/** A pattern can match the environment variable's name, or the key it comes from, with or without the key prefix. */
 function createMatcher(patterns: readonly string[] = []): Matcher {
   const tests = patterns.flatMap((pattern) => [
     compilePattern(pattern),

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { childEnvironment } from '../../environment.ts';
+import { childEnvironment } from '../../../shared/child-environment.ts';
 
 const limits = {
   /**

@@ -3,7 +3,8 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import type { Logger } from '../../../node/runtime/logger.ts';
 import { within } from '../../../shared/async/within.ts';
-import { childEnvironment, takeVariable } from '../../environment.ts';
+import { childEnvironment } from '../../../shared/child-environment.ts';
+import { takeVariable } from '../../environment.ts';
 
 const limits = {
   statusPollMs: 250,

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { within } from '../../../shared/async/within.ts';
+import { childEnvironment } from '../../../shared/child-environment.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import {
@@ -32,8 +33,7 @@ export async function runBackupCommand(
   const [program = '', ...words] = existsSync(shell)
     ? [shell, '-c', command]
     : splitCommand(command, file);
-  // biome-ignore lint/style/noProcessEnv: an upload needs the credentials and the PATH of the service
-  const { env, mark } = markEnvironment({ ...process.env, [fileVariable]: file });
+  const { env, mark } = markEnvironment(childEnvironment({ [fileVariable]: file }));
   const child = spawn(program, words, { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {

@@ -1,16 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { resolveConnection } from '../../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { wrapError } from '../../../../shared/failures.ts';
 import { privateMode } from '../../../../shared/files/replace-files.ts';
-import type { SmallFile } from '../../../../shared/files/small-file.ts';
-import type { Run } from '../../../command-context.ts';
-import type { RunOptions } from '../run-options.ts';
-import type { Keys } from '../watched-keys.ts';
+import type { Keys } from '../key-entries.ts';
 import { readOutput, replaceFiles } from './output-files.ts';
 
 /**
- * Every cache file starts with this text. It is checked before writing, so that a mistyped --cache path can't overwrite
+ * Every cache file starts with this text. It is checked before writing, so that a mistyped path can't overwrite
  * an unrelated file.
  */
 const fileHeader = '{"mokv_run_cache":';
@@ -32,11 +28,9 @@ export class CacheFile {
     this.#source = source;
   }
 
-  static async open({ environment, options }: Run<RunOptions>, path: string): Promise<CacheFile> {
-    const { clusterId, endpoints } = await resolveConnection(environment, options);
+  static async open(path: string, source: object): Promise<CacheFile> {
     await readCache(path);
-    const cluster = clusterId ?? endpoints.value.toSorted();
-    return new CacheFile(path, { cluster, prefixes: options.prefix });
+    return new CacheFile(path, source);
   }
 
   async save({ revision, entries }: Keys): Promise<void> {
@@ -45,9 +39,8 @@ export class CacheFile {
     );
     const content: Content = { source: this.#source, revision, keys };
     const bytes = Buffer.from(`${fileHeader}${JSON.stringify(content)}}\n`);
-    const { path, old } = await readOutput(this.#path);
     // Check again that the target is a cache file, because a symlink may have been retargeted since startup.
-    checkCache(old, this.#path);
+    const { path, old } = await readCache(this.#path);
     await replaceFiles([{ path, old, bytes, mode: privateMode, isPrivate: true, isChanged: true }]);
   }
 
@@ -55,8 +48,8 @@ export class CacheFile {
   async load(failure: MokvError): Promise<Keys> {
     const unusable = (why: string): MokvError =>
       wrapError(failure, { hint: `the cache file ${this.#path} ${why}` });
-    const file = await readCache(this.#path);
-    if (file === undefined)
+    const { old: file } = await readCache(this.#path);
+    if (!file?.bytes.length)
       throw unusable('will be created by the first run that reaches the cluster');
     if (file.stats.uid !== process.getuid?.() || (file.stats.mode & 0o022) !== 0) {
       throw unusable('was ignored because another user can write to it');
@@ -68,14 +61,10 @@ export class CacheFile {
   }
 }
 
-async function readCache(path: string): Promise<SmallFile | undefined> {
-  const { old } = await readOutput(path);
-  checkCache(old, path);
-  return old?.bytes.length ? old : undefined;
-}
-
-function checkCache(file: SmallFile | undefined, path: string): void {
-  if (!file || fileHeader.startsWith(file.bytes.toString('utf8', 0, fileHeader.length))) return;
+async function readCache(path: string): ReturnType<typeof readOutput> {
+  const found = await readOutput(path);
+  const start = found.old?.bytes.toString('utf8', 0, fileHeader.length) ?? '';
+  if (fileHeader.startsWith(start)) return found;
   throw new MokvError('USAGE', `${path} exists but is not a valid --cache file`, {
     hint: 'remove the file or choose a different path',
   });

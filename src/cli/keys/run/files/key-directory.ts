@@ -15,7 +15,7 @@ import { wrapError } from '../../../../shared/failures.ts';
 import { toFileError } from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
-import { type Entry, invalidKeyError } from '../watched-keys.ts';
+import { type Entry, invalidKeyError } from '../key-entries.ts';
 
 const limits = {
   nameBytesMax: 255,

@@ -17,7 +17,6 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
 import { asOwnerOf } from '../../../../../test/support/processes/unprivileged.ts';
 import { renderFiles, replaceFiles } from './output-files.ts';
 
@@ -105,49 +104,6 @@ describe('links', () => {
     linkSync(at('out'), at('backup'));
     await deliver(['out']);
     expect([read('out'), read('backup')]).toEqual(['new', 'old content']);
-  });
-});
-
-describe('through the command', () => {
-  const cluster = commandsForEachTest();
-  const words = (...more: string[]): string[] => [
-    ...['run', '--prefix', 'c/', '--template', `${at('in')}:${at('out')}`],
-    ...more,
-  ];
-
-  beforeEach(() => {
-    writeFileSync(at('in'), '{{ key.a }}');
-    cluster.setKeys({ 'c/a': '1' });
-  });
-
-  it('follows links to OUT and the cache after they are retargeted', async () => {
-    symlinkSync('out-1', at('out'));
-    symlinkSync('cache-1', at('cache'));
-    const ending = new AbortController();
-    const running = cluster.run(words('--cache', at('cache'), '--settle', '20ms'), {
-      signal: ending.signal,
-    });
-    try {
-      await expect.poll(() => read('cache-1')).toContain('mokv_run_cache');
-      for (const name of ['out', 'cache']) {
-        rmSync(at(name));
-        symlinkSync(`${name}-2`, at(name));
-      }
-      cluster.setKeys({ 'c/a': '2' });
-      await expect.poll(() => read('cache-2')).toContain('mokv_run_cache');
-      expect(['out-1', 'out-2'].map(read)).toEqual(['1', '2']);
-    } finally {
-      ending.abort('SIGTERM');
-      await running;
-    }
-  });
-
-  it('rejects a dangling link from OUT to the cache', async () => {
-    symlinkSync('cache', at('out'));
-    expect(await cluster.run(words('--once', '--cache', at('cache')))).toMatchObject({
-      exit: 2,
-      stderr: expect.stringContaining('specified more than once'),
-    });
   });
 });
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
-import type { Entry } from '../watched-keys.ts';
+import type { Entry } from '../key-entries.ts';
 import { followLinks } from './follow-links.ts';
 import { writeInPlace } from './in-place.ts';
 import { type OutputFile, type StagedFile, stageFile, toWriteError } from './staged-file.ts';
@@ -17,7 +17,7 @@ const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 
 export interface TemplateFile {
   readonly render: (entries: readonly Entry[]) => Promise<string>;
-  /** Absolute output path with symlinks unresolved, or undefined to print to stdout. */
+  /** Absolute output path with symlinks unresolved, or undefined to print the result. */
   readonly target: string | undefined;
 }
 

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { toFileError } from '../../../../shared/files/file-error.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
-import type { RunOptions } from '../run-options.ts';
+import type { SupervisorOptions } from '../supervisor-context.ts';
 
 /**
- * A marker file that exists from just before the outputs are replaced until --reload succeeds. Without it, the next run
- * after a failed reload or crash would find the files up to date and never reload the daemon.
+ * A marker file that exists from just before the outputs are replaced until the reload hook succeeds. Without it, the
+ * next run after a failed reload or crash would find the files up to date and never reload the daemon.
  */
 export class PendingReload {
   /** The marker path next to the output, and a fallback in case that directory is read-only. */
@@ -18,10 +18,11 @@ export class PendingReload {
     this.#paths = [path, join(tmpdir(), `mokv-reload-pending-${id.slice(0, 16)}`)];
   }
 
-  /** `output` is the first template's output path. Returns undefined if there is nothing to reload. */
-  static of({ reload, dir }: RunOptions, output: string | undefined): PendingReload | undefined {
+  /** Returns undefined if there is nothing to reload. */
+  static of({ reload, dir, templates }: SupervisorOptions): PendingReload | undefined {
     if (reload === undefined) return undefined;
     if (dir !== undefined) return new PendingReload(resolve(dir, '..reload-pending'));
+    const output = templates.find(({ target }) => target)?.target;
     if (output === undefined) return undefined;
     return new PendingReload(resolve(dirname(output), `.${basename(output)}.reload-pending`));
   }

@@ -43,7 +43,7 @@ export interface StagedFile {
 
 /**
  * Writes an output file's new content to a hidden temporary file whose name ends with the output's name. Returns
- * undefined if the output must be written in place and no copy is needed for --validate. An output with other hard
+ * undefined if the output must be written in place and no copy is needed for validation. An output with other hard
  * links is still replaced by a rename, so that links created by backup and deduplication tools keep the old content.
  */
 export async function stageFile(

@@ -1,6 +1,6 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
 import { isExportedTyped, toYamlPath } from '../../../../shared/keys/yaml-mapping.ts';
-import { type Entry, invalidKeyError } from '../watched-keys.ts';
+import { type Entry, invalidKeyError } from '../key-entries.ts';
 import type { Budget } from './budget.ts';
 import { wrapFilters, wrapOperators } from './hooks.ts';
 import { createMap, decodeValue, lazyProperty } from './view.ts';

@@ -9,7 +9,7 @@ type Outcome = { readonly value: unknown } | { readonly error: unknown };
 /**
  * Runs a Liquid render generator, periodically yielding to the event loop. The generator yields nested generators and
  * expects their results back. Liquid's own runners block the event loop, so a long render would delay signal handling
- * and let the --register lease expire.
+ * and let the registered key's lease expire.
  */
 export async function runInSlices(root: Steps): Promise<unknown> {
   const stack = [root];

@@ -3,30 +3,20 @@ import { resolve } from 'node:path';
 import { MokvError } from '../../../../shared/errors.ts';
 import { readSmallFile } from '../../../../shared/files/small-file.ts';
 import { decodeText } from '../../../../shared/formats/text.ts';
-import { quoted } from '../../../../shared/text/quoted.ts';
 import { absolutePath, followLinks } from '../files/follow-links.ts';
 import type { TemplateFile } from '../files/output-files.ts';
-import type { RunOptions } from '../run-options.ts';
 
-/**
- * Matches output paths that refer to stdout. They must not be replaced like regular files: if stdout is redirected to a
- * log file, that would destroy the log.
- */
-const standardOutput = /^\/(dev\/stdout|(dev|proc\/self)\/fd\/1)$/;
+export interface TemplatePaths {
+  readonly source: string;
+  readonly target: string | undefined;
+}
 
-/** Reads and parses the template file (IN) of each `--template IN:OUT` flag. */
+/** Reads and parses the templates. Throws if one would overwrite a template, another output or the cache file. */
 export async function readTemplates(
-  { template = [], once, cache }: RunOptions,
+  pairs: readonly TemplatePaths[],
+  cache: string | undefined,
   warn: (message: string, hint?: string) => void,
 ): Promise<TemplateFile[]> {
-  const pairs = template.map((given) => {
-    const [source, target, more] = given.split(':');
-    if (source && target !== '' && more === undefined && (target || once))
-      return { source, target: standardOutput.test(target ?? '') ? undefined : target };
-    throw new MokvError('USAGE', `invalid --template ${quoted(given)}: expected IN:OUT`, {
-      hint: 'use --reload to run a command; with --once, omit :OUT to print the result',
-    });
-  });
   const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
   const taken = new Set(await Promise.all(others.map(identityOf)));
   const files: TemplateFile[] = [];

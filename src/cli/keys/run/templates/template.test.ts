@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Entry } from '../watched-keys.ts';
+import type { Entry } from '../key-entries.ts';
 import { Budget } from './budget.ts';
 import { parseTemplate } from './template.ts';
 

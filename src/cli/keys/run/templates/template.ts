@@ -1,7 +1,7 @@
 import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs';
+import { childEnvironment } from '../../../../shared/child-environment.ts';
 import { MokvError, messageOf } from '../../../../shared/errors.ts';
-import { childEnvironment } from '../../../environment.ts';
-import type { Entry } from '../watched-keys.ts';
+import type { Entry } from '../key-entries.ts';
 import { Budget, MeteredContext, meterEngine } from './budget.ts';
 import { adaptEngineToData, createData, WrappedValue } from './data.ts';
 import { walk } from './hooks.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { Drop } from 'liquidjs';
-import { type Entry, invalidKeyError } from '../watched-keys.ts';
+import { type Entry, invalidKeyError } from '../key-entries.ts';
 import type { Budget } from './budget.ts';
 
 /** Creates the `data` template variable (nested, typed values) for a folder that is `depth` levels below the root. */
