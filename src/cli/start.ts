@@ -2,13 +2,13 @@ import { setImmediate } from 'node:timers/promises';
 import { race } from '../shared/async/abort.ts';
 import { MokvError } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
+import { isUnderNohup } from '../supervisor/process/nohup.ts';
 import { splitCommandLine, wantsJson } from './arguments/argv.ts';
 import { type CommandContext, findCommand } from './command-context.ts';
 import { commandTable } from './command-table.ts';
 import { readEnvironment } from './environment.ts';
 import { exitCodeOfSignal } from './exit-codes.ts';
 import { reloadsOnSighup } from './nodes/sighup.ts';
-import { isUnderNohup } from './programs/nohup.ts';
 import { errorReport } from './report-error.ts';
 import { run } from './run.ts';
 

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
+import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
+import { runChild } from '../../supervisor/process/run-child.ts';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
 import { requestedFormats } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
-import { runChild } from '../programs/run-child.ts';
 
 const pagedCommands = 'get list ls tree history ttl diff export events schema help'.split(' ');
 

@@ -1,11 +1,11 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
+import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
+import { Launcher } from '../../supervisor/process/launcher.ts';
+import { runChild } from '../../supervisor/process/run-child.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { noteWriter } from '../output/output.ts';
-import { withCtrlCIntercepted } from '../programs/intercept-signal.ts';
-import { Launcher } from '../programs/launcher.ts';
-import { runChild } from '../programs/run-child.ts';
 
 /** The write end of a pipe to the program after a `|`. */
 export interface Pipe {

@@ -42,13 +42,13 @@ describe('readSmallFile', () => {
     expect(
       others.filter((file) => !/^src\/(cli\/bundle|node\/storage)\//.test(file)).sort(),
     ).toEqual([
-      'src/cli/keys/run/files/staged-file.ts',
+      'src/supervisor/delivery/staged-file.ts',
       'src/node/config/advertised-addresses.ts',
       'src/node/runtime/memory/headroom.ts',
       'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
-      'src/shared/processes/process-table.ts',
+      'src/supervisor/process/process-table.ts',
     ]);
   });
 });

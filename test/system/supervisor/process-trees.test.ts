@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { findProcess, listProcesses } from '../../../src/shared/processes/process-table.ts';
+import { findProcess, listProcesses } from '../../../src/supervisor/process/process-table.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { canRun, hasProgram } from '../../support/prerequisites.ts';
 import { compileCache, currentProgram, NodeProcess } from '../../support/processes/mokv-process.ts';

@@ -6,12 +6,12 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { noteWriter, printNote, write } from '../../output/output.ts';
-import { Launcher } from '../../programs/launcher.ts';
 import { connectionListeners } from '../connection-listeners.ts';
 import {
   createKeyFilter,

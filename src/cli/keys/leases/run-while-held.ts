@@ -1,7 +1,7 @@
+import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { durationOption } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
 import { noteWriter } from '../../output/output.ts';
-import { Launcher } from '../../programs/launcher.ts';
 import type { queueTtlFlag } from './queue.ts';
 
 export const graceFlag = durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s');

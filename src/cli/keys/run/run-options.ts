@@ -4,6 +4,9 @@ import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { checkKey, checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { TemplatePaths } from '../../../supervisor/delivery/read-templates.ts';
+import type { Hook } from '../../../supervisor/process/run-hook.ts';
+import { rolloutKeys } from '../../../supervisor/rollout/rollout-status.ts';
 import {
   durationOption,
   flag,
@@ -14,9 +17,6 @@ import {
   repeatable,
 } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
-import { rolloutKeys } from './rollout-status.ts';
-import type { Hook } from './shell-command.ts';
-import type { TemplatePaths } from './templates/template-files.ts';
 
 export const runFlags = Object.entries({
   'Keys:': [

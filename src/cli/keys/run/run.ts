@@ -1,4 +1,7 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { CacheFile } from '../../../supervisor/delivery/cache-file.ts';
+import { readTemplates } from '../../../supervisor/delivery/read-templates.ts';
+import { supervise } from '../../../supervisor/supervise.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { warnAboutConsumedFlags } from '../../arguments/program-arguments.ts';
@@ -6,7 +9,6 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../exit-codes.ts';
 import { noteWriter, write } from '../../output/output.ts';
 import { connectionListeners } from '../connection-listeners.ts';
-import { CacheFile } from './files/cache-file.ts';
 import {
   checkOptions,
   parseTemplateFlag,
@@ -14,8 +16,6 @@ import {
   runFlags,
   toSupervisorOptions,
 } from './run-options.ts';
-import { supervise } from './supervisor.ts';
-import { readTemplates } from './templates/template-files.ts';
 
 export const command = defineCommand({
   sentence: 'Run a program with keys as environment variables or files, kept up to date.',

@@ -1,7 +1,7 @@
-import { ProcessTree } from '../../../shared/processes/process-tree.ts';
+import { ProcessTree } from '../../../supervisor/process/process-tree.ts';
+import type { GuardedTree } from '../../../supervisor/process/watchdog.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand } from '../../command-context.ts';
-import type { GuardedTree } from '../../programs/watchdog.ts';
 
 /**
  * The `mokv __stop` command, which the watchdog runs if mokv dies. Its argument format must stay backward compatible,

@@ -9,6 +9,8 @@ import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { withCtrlCIntercepted } from '../../../supervisor/process/intercept-signal.ts';
+import { runChild } from '../../../supervisor/process/run-child.ts';
 import { resolveValueFormat } from '../../../terminal/value-lines.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
@@ -21,8 +23,6 @@ import {
   printWarning,
   write,
 } from '../../output/output.ts';
-import { withCtrlCIntercepted } from '../../programs/intercept-signal.ts';
-import { runChild } from '../../programs/run-child.ts';
 import { folderHint } from '../folder-hint.ts';
 import { isInteractiveRun } from '../key-selection.ts';
 

@@ -9,7 +9,7 @@ import {
   markEnvironment,
   ProcessTree,
   type TreeMark,
-} from '../../../shared/processes/process-tree.ts';
+} from '../../../supervisor/process/process-tree.ts';
 
 const limits = {
   /** Number of trailing output characters included in a failure message. */

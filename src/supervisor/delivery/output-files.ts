@@ -1,0 +1,97 @@
+import { rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf, ignoreMissingFile, toFileError } from '../../shared/files/file-error.ts';
+import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import type { Entry } from '../keys/key-entries.ts';
+import { followLinks } from './follow-links.ts';
+import { writeInPlace } from './in-place.ts';
+import { type OutputFile, type StagedFile, stageFile, toWriteError } from './staged-file.ts';
+
+const limits = { bytesMax: 256 * 1024 * 1024 } as const;
+
+export interface TemplateFile {
+  readonly render: (entries: readonly Entry[]) => Promise<string>;
+  /** Absolute output path with symlinks unresolved, or undefined to print the result. */
+  readonly target: string | undefined;
+}
+
+interface RenderedFile extends OutputFile {
+  readonly isChanged: boolean;
+}
+
+/** Renders the templates and compares the results with the files on disk. It has no side effects. */
+export async function renderFiles(
+  templates: readonly TemplateFile[],
+  entries: readonly Entry[],
+  givenMode: number | undefined,
+): Promise<RenderedFile[]> {
+  const files: RenderedFile[] = [];
+  for (const { render, target } of templates) {
+    if (target === undefined) continue;
+    const bytes = Buffer.from(await render(entries));
+    const { path, old } = await readOutput(target);
+    // Check again for duplicate outputs, because a symlink may have been retargeted since startup.
+    if (files.some((file) => file.path === path)) {
+      throw new MokvError('USAGE', `two templates write to ${path}`, {
+        hint: 'use a different output file for each template',
+      });
+    }
+    const oldMode = old && old.stats.mode & 0o777;
+    const mode = givenMode ?? oldMode ?? privateMode;
+    files.push({
+      path,
+      bytes,
+      mode,
+      old,
+      isChanged: !old?.bytes.equals(bytes) || mode !== oldMode,
+    });
+  }
+  return files;
+}
+
+/** Resolves the symlinks in `target` and returns the real path, along with the file's content if it exists. */
+export async function readOutput(target: string): Promise<Pick<OutputFile, 'path' | 'old'>> {
+  // Read via the unresolved path, so the kernel rejects symlink loops and enforces fs.protected_symlinks.
+  const old = await readSmallFile(target, { ...limits, isRegular: true }).catch(ignoreMissingFile);
+  return { path: await followLinks(target), old };
+}
+
+/**
+ * Replaces the changed files, unless `validate` rejects. `validate` is called once, before any file is modified, with a
+ * path to the new content of each file.
+ */
+export async function replaceFiles(
+  files: readonly RenderedFile[],
+  validate?: (paths: readonly string[]) => Promise<void>,
+): Promise<void> {
+  const staged = new Map<OutputFile, StagedFile>();
+  const changed = files.filter(({ isChanged }) => isChanged);
+  try {
+    for (const file of changed) {
+      const copy = await stageFile(file, { isValidated: validate !== undefined });
+      if (copy) staged.set(file, copy);
+    }
+    await validate?.(files.map((file) => staged.get(file)?.path ?? file.path));
+    // Do the in-place writes before the renames, because they can still fail, for example on a full disk.
+    await writeInPlace(changed.filter((file) => !staged.get(file)?.canRename));
+    for (const [file, { path, canRename }] of staged) if (canRename) await moveInto(file, path);
+  } finally {
+    for (const { path } of staged.values()) await rm(path).catch(() => undefined);
+  }
+}
+
+async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
+  try {
+    await rename(stagedPath, file.path);
+  } catch (error) {
+    // EBUSY: the file is a mount point (undetectable in advance without /proc), so write it in place.
+    if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
+    throw toWriteError(error, file.path);
+  }
+  await syncPath(dirname(file.path)).catch((error: unknown) => {
+    // Some file systems cannot sync a directory.
+    if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', dirname(file.path));
+  });
+}

@@ -1,0 +1,46 @@
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { decodeText } from '../../shared/formats/text.ts';
+import { absolutePath, followLinks } from './follow-links.ts';
+import type { TemplateFile } from './output-files.ts';
+
+export interface TemplatePaths {
+  readonly source: string;
+  readonly target: string | undefined;
+}
+
+/** Reads and parses the templates. Throws if one would overwrite a template, another output or the cache file. */
+export async function readTemplates(
+  pairs: readonly TemplatePaths[],
+  cache: string | undefined,
+  warn: (message: string, hint?: string) => void,
+): Promise<TemplateFile[]> {
+  const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
+  const taken = new Set(await Promise.all(others.map(identityOf)));
+  const files: TemplateFile[] = [];
+  for (const pair of pairs) {
+    const target = pair.target && absolutePath(pair.target);
+    const identity = target && (await identityOf(target));
+    if (identity && taken.has(identity)) {
+      throw new MokvError('USAGE', `${pair.target} is specified more than once`, {
+        hint: 'use a different output file for each template',
+      });
+    }
+    if (identity) taken.add(identity);
+    const { parseTemplate } = await import('../templates/parse-template.ts');
+    const text = decodeText((await readSmallFile(pair.source)).bytes, pair.source);
+    files.push({ render: parseTemplate(text, pair.source, warn), target });
+  }
+  return files;
+}
+
+/**
+ * Returns an ID shared by all paths to the same file, including bind mounts. Hard links get different IDs, because
+ * replacing one link by a rename doesn't affect the others.
+ */
+async function identityOf(path: string): Promise<string> {
+  const stats = await stat(path, { bigint: true }).catch(() => undefined);
+  return stats?.nlink === 1n ? `${stats.dev}:${stats.ino}` : resolve(await followLinks(path));
+}

@@ -1,0 +1,47 @@
+import { isSea } from 'node:sea';
+import { childEnvironment } from '../../shared/child-environment.ts';
+import { HelperShell } from './helper-shell.ts';
+import type { TreeRoot } from './process-tree.ts';
+
+export interface GuardedTree extends TreeRoot {
+  readonly graceMs: number;
+}
+
+/**
+ * The watchdog's shell script. Each input line lists the process trees to stop, as JSON and as PIDs. At EOF, the script
+ * passes the last line's trees to `mokv __stop`, and kills the PIDs if that fails. Paths are passed in environment
+ * variables so that `pkill -9 -f mokv` doesn't match the watchdog.
+ */
+const script = `trap '' HUP INT QUIT TERM USR1 USR2 ALRM TTIN TTOU
+while read -r json ids; do trees=$json pids=$ids; done
+[ -z "$pids" ] || "$RUNTIME" \${ENTRY:+"$ENTRY"} __stop "$trees" || kill -s KILL -- $pids`;
+
+/** Stops child programs if mokv dies. It blocks on a pipe that the kernel closes no matter how mokv exits. */
+export class Watchdog {
+  readonly #trees = new Set<GuardedTree>();
+  readonly #shell = new HelperShell(script, {
+    detached: true,
+    env: childEnvironment({ RUNTIME: process.execPath, ENTRY: isSea() ? '' : process.argv[1] }),
+  });
+
+  guard(tree: GuardedTree): Disposable {
+    this.#trees.add(tree);
+    this.#publish();
+    return {
+      [Symbol.dispose]: () => {
+        this.#trees.delete(tree);
+        this.#publish();
+      },
+    };
+  }
+
+  close(): Promise<void> {
+    return this.#shell.close();
+  }
+
+  #publish(): void {
+    const trees = [...this.#trees];
+    const pids = trees.map(({ pid, isGroupLeader }) => (isGroupLeader ? -pid : pid));
+    this.#shell.writeLine([JSON.stringify(trees), ...pids].join(' '));
+  }
+}

@@ -1,0 +1,70 @@
+import { PassThrough } from 'node:stream';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { KvClient } from '../client/kv-client.ts';
+import { type EmbeddedNode, startNode } from '../node/embed.ts';
+import { supervise } from './supervise.ts';
+import type { SupervisorOptions } from './supervisor-context.ts';
+
+let node: EmbeddedNode;
+let client: KvClient;
+
+beforeAll(async () => {
+  node = await startNode();
+  client = await node.connect();
+});
+
+afterAll(async () => {
+  client.close();
+  await node.stop();
+});
+
+function start(given: Partial<SupervisorOptions>, signal = new AbortController().signal) {
+  const notes: string[] = [];
+  const printed: string[] = [];
+  const reporter = {
+    note: (message: string) => void notes.push(message),
+    print: async (text: string) => void printed.push(text),
+    validateOutput: new PassThrough(),
+  };
+  const times = { settleMs: 1, graceMs: 5000, ttlMs: 30_000, timeoutMs: 20_000 };
+  const options = { words: [], prefixes: [], templates: [], ...times, ...given };
+  return { outcome: supervise({ client, options, signal, reporter }), notes, printed };
+}
+
+it('restarts a program with each valid change, and returns its exit code', async () => {
+  await client.set('app/code', '0');
+  const { outcome, notes } = start({
+    words: ['sh', '-c', 'test $CODE = 0 && exec sleep 100; exit $CODE'],
+    prefixes: ['app/'],
+    variables: {},
+    validate: { name: 'the validator', command: 'test $CODE != bad' },
+    registration: { key: 'instances/a', value: 'here', checkFailures: 1 },
+  });
+  await expect.poll(() => notes).toEqual(['"instances/a" is registered']);
+  await client.set('app/code', 'bad');
+  await expect
+    .poll(() => notes[1])
+    .toBe('change not applied: the validator failed with exit code 1');
+  await client.set('app/code', '7');
+  expect([await outcome, await client.find('instances/a')]).toEqual([7, undefined]);
+});
+
+it('without a program, ends after one delivery or on abort', async () => {
+  await client.set('web/port', '80');
+  const options: Partial<SupervisorOptions> = {
+    prefixes: ['web/'],
+    templates: [{ render: async ([entry]) => `${entry?.name} ${entry?.value}`, target: undefined }],
+  };
+  const once = start({ ...options, once: true });
+  expect([await once.outcome, once.printed]).toEqual(['delivered', ['port 80']]);
+  const stopping = new AbortController();
+  const watching = start(options, stopping.signal);
+  await expect.poll(() => watching.printed).toEqual(['port 80']);
+  stopping.abort();
+  expect(await watching.outcome).toBe('interrupted');
+});
+
+it('throws a failure before the program starts', async () => {
+  const { outcome } = start({ words: ['true'], prefixes: ['none/'] });
+  await expect(outcome).rejects.toMatchObject({ code: 'NOT_FOUND' });
+});

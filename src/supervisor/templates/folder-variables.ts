@@ -1,0 +1,173 @@
+import { isUtf8 } from 'node:buffer';
+import { Drop } from 'liquidjs';
+import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
+import type { Budget } from './step-budget.ts';
+
+/** Creates the `data` template variable (nested, typed values) for a folder that is `depth` levels below the root. */
+type CreateData = (entries: readonly Entry[], depth: number) => object;
+
+/**
+ * Creates the variables for one render. Values are decoded lazily, so a binary value only affects templates that read
+ * it.
+ */
+export function createView(
+  entries: readonly Entry[],
+  budget: Budget,
+  createData: CreateData,
+): object {
+  return createFolderView('', new Folder(sortListItems(entries), '', budget, createData));
+}
+
+/** Matches a list index in a key, such as the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
+const listIndex = /(?<=^|\/)(?:0|[1-9]\d{0,14})(?=\/|$)|(?<=\[)(?:0|[1-9]\d{0,14})(?=\])/g;
+
+/**
+ * Sorts by name, with list indexes in numeric order. Unlike `inferLists`, this allows gaps left by null or deleted
+ * items. Sequences that don't start at 0 or 1, such as ports, sort as ordinary names.
+ */
+function sortListItems(entries: readonly Entry[]): Entry[] {
+  const lists = new Set<string>();
+  for (const { name } of entries) {
+    for (const { 0: digits, index } of name.matchAll(listIndex))
+      if (Number(digits) <= 1) lists.add(name.slice(0, index));
+  }
+  const padIndexes = (name: string): string =>
+    name.replace(listIndex, (digits: string, index: number) =>
+      lists.has(name.slice(0, index)) ? digits.padStart(15, '0') : digits,
+    );
+  return entries
+    .map((entry) => ({ entry, order: padIndexes(entry.name) }))
+    .sort((a, b) => (a.order < b.order ? -1 : 1))
+    .map(({ entry }) => entry);
+}
+
+/**
+ * A folder of keys, as exposed to templates. Its properties are computed lazily and cached, so a lookup in a loop does
+ * not rescan the keys.
+ */
+class Folder {
+  readonly #entries: readonly Entry[];
+  /** The folder's path with a trailing slash, or an empty string for the root. */
+  readonly #path: string;
+  readonly #budget: Budget;
+  readonly #createData: CreateData;
+
+  constructor(entries: readonly Entry[], path: string, budget: Budget, createData: CreateData) {
+    this.#entries = entries;
+    this.#path = path;
+    this.#budget = budget;
+    this.#createData = createData;
+  }
+
+  readonly key = memoize((): object => {
+    const key = createMap();
+    for (const entry of this.#entries)
+      Object.defineProperty(key, this.#nameOf(entry), this.#valueOf(entry));
+    return key;
+  });
+
+  readonly keys = memoize((): object[] =>
+    this.#entries.map((entry) =>
+      Object.defineProperty({ name: this.#nameOf(entry) }, 'value', this.#valueOf(entry)),
+    ),
+  );
+
+  readonly folders = memoize((): object[] =>
+    Array.from(this.#children(), ([name, child]) => createFolderView(name, child)),
+  );
+
+  readonly data = memoize((): object =>
+    this.#createData(this.#entries, this.#path.split('/').length - 1),
+  );
+
+  readonly #children = memoize((): Map<string, Folder> => {
+    const nested = this.#entries.filter((entry) => this.#nameOf(entry).includes('/'));
+    const groups = Map.groupBy(nested, (entry) => this.#nameOf(entry).split('/', 1).join());
+    return new Map(Array.from(groups, ([name, below]) => [name, this.#createChild(name, below)]));
+  });
+
+  /**
+   * Returns the named subfolder, or an empty folder if it doesn't exist. This lets a template loop over a service's
+   * instances even when none are registered.
+   */
+  child(name: string): Folder {
+    return this.#children().get(name) ?? this.#createChild(name, []);
+  }
+
+  #createChild(name: string, entries: readonly Entry[]): Folder {
+    return new Folder(entries, `${this.#path}${name}/`, this.#budget, this.#createData);
+  }
+
+  #nameOf(entry: Entry): string {
+    return entry.name.slice(this.#path.length);
+  }
+
+  #valueOf(entry: Entry): PropertyDescriptor {
+    return lazyProperty(this.#budget, () => decodeValue(entry));
+  }
+}
+
+function createFolderView(name: string, folder: Folder): object {
+  const view = { name };
+  const define = (part: string, get: () => object, enumerable = true): void => {
+    // Templates can overwrite these built-in variables, e.g. with `{% increment key %}`, so each one needs a setter.
+    const set = (value: unknown): object =>
+      Object.defineProperty(view, part, { value, writable: true });
+    Object.defineProperty(view, part, { get, set, enumerable, configurable: true });
+  };
+  define('key', folder.key);
+  define('keys', folder.keys);
+  define('folder', () => new Subfolders(folder));
+  define('folders', folder.folders);
+  // Non-enumerable, so `folder["web"] | json` omits `data`.
+  define('data', folder.data, false);
+  return view;
+}
+
+class Subfolders extends Drop {
+  readonly #parent: Folder;
+
+  constructor(parent: Folder) {
+    super();
+    this.#parent = parent;
+  }
+
+  override liquidMethodMissing(given: string | number): object {
+    const name = `${given}`.replace(/\/$/, '');
+    const folder = name.split('/').reduce((parent, part) => parent.child(part), this.#parent);
+    return createFolderView(name, folder);
+  }
+}
+
+/**
+ * Creates a map with `size` undefined. Otherwise Liquid would return the entry count for a missing key named "size".
+ */
+export function createMap(): object {
+  return Object.defineProperty({}, 'size', { configurable: true });
+}
+
+/**
+ * Creates a lazily computed property. Each read counts toward the render's step limit, because Liquid reads all of a
+ * map's values before looping over it.
+ */
+export function lazyProperty(budget: Budget, compute: () => unknown): PropertyDescriptor {
+  const read = memoize(compute);
+  const get = (): unknown => {
+    budget.spend(1);
+    return read();
+  };
+  return { enumerable: true, get };
+}
+
+function memoize<Result>(compute: () => Result): () => Result {
+  let result: Result | undefined;
+  return () => {
+    result ??= compute();
+    return result;
+  };
+}
+
+export function decodeValue({ key, value }: Entry): string {
+  if (isUtf8(value)) return value.toString();
+  throw invalidKeyError(key, 'has a value that is not UTF-8');
+}
