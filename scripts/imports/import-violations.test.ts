@@ -8,6 +8,10 @@ const importing = (specifier: string) => `import { x } from '${specifier}';`;
 it.each([
   ['shared/a.ts', '../api/b.ts'],
   ['client/keys/a.ts', '@grpc/grpc-js'],
+  ['supervisor/a.ts', '../cli/b.ts'],
+  ['supervisor/process/a.ts', '../../terminal/b.ts'],
+  ['supervisor/a.ts', 'commander'],
+  ['node/maintenance/backup/a.ts', '../../../supervisor/supervise.ts'],
   ['tui/a.tsx', '../cli/b.ts'],
   ['trees/plan/a.ts', '../../cli/b.ts'],
   ['trees/a.ts', '../terminal/b.ts'],

@@ -29,12 +29,18 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node:{buffer,fs,path,stream,zlib}',
     'npm:{dot-properties,toml-eslint-parser,yaml,zod}',
   ],
+  // The supervisor knows nothing of flags, terminal output or mokv's exit codes.
+  'supervisor/': ['{shared,api,client}/**', 'node:*', 'npm:liquidjs'],
 
   // The dashboard and CLI access a cluster only through client/. The dashboard uses the REPL through the interface in
   // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads a node's files.
   'terminal/': ['{shared,api,client}/**', 'node:*', 'npm:{*,*/*}'],
   'tui/': ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'],
-  'cli/': ['{shared,api,client,grpc-js,pki,terminal,trees,tui}/**', 'node:*', 'npm:{*,*/*}'],
+  'cli/': [
+    '{shared,api,client,grpc-js,pki,supervisor,terminal,trees,tui}/**',
+    'node:*',
+    'npm:{*,*/*}',
+  ],
   'cli/nodes/serve.ts': ['**'],
   'cli/nodes/serve/': ['**'],
   'cli/nodes/data/': ['**'],
@@ -102,6 +108,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/{membership,observability,runtime,server,storage}/**',
     'node/config/node-config.ts',
     'node/kv/trust.ts',
+    'supervisor/process/process-tree.ts',
     'node/gossip/{tags,core/output}.ts',
     'node:*',
     'npm:zod',

@@ -42,12 +42,12 @@ describe('readSmallFile', () => {
     expect(
       others.filter((file) => !/^src\/(cli\/bundle|node\/storage)\//.test(file)).sort(),
     ).toEqual([
-      'src/supervisor/delivery/staged-file.ts',
       'src/node/config/advertised-addresses.ts',
       'src/node/runtime/memory/headroom.ts',
       'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
+      'src/supervisor/delivery/staged-file.ts',
       'src/supervisor/process/process-table.ts',
     ]);
   });
