@@ -5,6 +5,7 @@ import { exitCodeMeanings } from '../../src/cli/exit-codes.ts';
 import { exitCodesOf } from '../../src/cli/help/long-help.ts';
 import { topicText } from '../../src/cli/help/topic-text.ts';
 import { topicNames } from '../../src/cli/help-topics.ts';
+import { otherToolsTopic } from '../../src/cli/other-tools/help-topic.ts';
 import { commandPaths } from '../../src/cli/program.ts';
 import { loadCommands, shownEntries } from './load-commands.ts';
 
@@ -28,7 +29,7 @@ function mainPage(): string {
     ({ name, summary }) => `.TP\n.BR mokv-${escapeTroff(name)} (1)\n${escapeTroff(summary)}\n`,
   );
   const topics = topicNames().map((name) => {
-    const [, ...lines] = topicText(name).split('\n');
+    const [, ...lines] = topicText(name, otherToolsTopic).split('\n');
     return `.SH ${escapeTroff(name.toUpperCase())}\n${block(lines.join('\n').trim())}`;
   });
   return [

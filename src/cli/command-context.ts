@@ -1,19 +1,19 @@
 import type { Readable, Writable } from 'node:stream';
-import type { Argument, Option, OptionValueSource } from 'commander';
+import type { Argument, Command, Option, OptionValueSource } from 'commander';
 import type { ZodType } from 'zod';
 import type { AddressOptions } from '../client/contexts/resolve-connection.ts';
+import type { MokvError } from '../shared/errors.ts';
 import type { DashboardHost } from '../terminal/dashboard-host.ts';
 import type { Line } from '../terminal/styled-text.ts';
-import { splitCommandLine } from './arguments/argv.ts';
 import type { OptionsOf } from './arguments/flags.ts';
-import { partitionArguments } from './arguments/partition-arguments.ts';
+import type { Words } from './arguments/split-words.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
 import type { ExpiryWarnings } from './expiry/expiry-warnings.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
+import type { Traits, TraitsOf } from './traits.ts';
 
-type InputStream = Readable & { readonly isTTY?: boolean };
 export type OutputStream = Writable & {
   readonly isTTY?: boolean;
   readonly columns?: number;
@@ -29,11 +29,15 @@ export type OutputStream = Writable & {
  * directly. An action either resolves (exit code 0) or throws a MokvError, which exit-codes.ts maps to an exit code.
  */
 export interface CommandContext {
-  /** The arguments after `mokv`. */
+  /** The arguments after `mokv`. Commands use `parsed` instead. */
   readonly argv: readonly string[];
+  /** Set while a command runs. */
+  readonly parsed?: ParsedCommand;
   readonly commands: readonly CommandEntry[];
+  /** The commands that only the REPL offers. */
+  readonly folderCommands: readonly CommandEntry[];
   readonly environment: Environment;
-  readonly stdin: InputStream;
+  readonly stdin: Readable & { readonly isTTY?: boolean };
   /** For data only. Diagnostics go to stderr. */
   readonly stdout: OutputStream;
   /** For errors, prompts, progress and notes. */
@@ -52,6 +56,28 @@ export interface CommandContext {
   readonly folder?: CurrentFolder | undefined;
   /** Set only when `top` is launched by another command. */
   readonly dashboardHost?: DashboardHost;
+}
+
+/** A command line, which may be invalid or name no command. See parse-command.ts. */
+export interface ParsedCommand extends Words {
+  /** The whole line, for messages. */
+  readonly words: readonly string[];
+  /** The command name as typed. */
+  readonly name: string | undefined;
+  readonly entry: CommandEntry | undefined;
+  /** The command or subcommand, which holds the values of its flags and arguments. */
+  readonly command?: Command;
+  /** Undefined for a group without a valid subcommand. */
+  readonly declaration?: Declaration | undefined;
+  readonly traits: Traits;
+  /** Whether the flags, or else MOKV_OUTPUT, ask for JSON. If so, errors are JSON too. */
+  readonly isJson: boolean;
+  readonly isRaw: boolean;
+  readonly isHelp?: boolean;
+  /** Set if the line does not fit the declaration, in which case it may be another tool's syntax. */
+  readonly usageError?: MokvError;
+  /** Any other reason why the command cannot run. */
+  readonly error?: unknown;
 }
 
 export interface CurrentFolder {
@@ -117,8 +143,16 @@ export interface CommandEntry {
   readonly kind?: CommandKind;
   /** True if the command is read-only regardless of its flags, or a list of its read-only subcommands. */
   readonly readOnly?: true | readonly string[];
-  /** The command needs exclusive use of the terminal or the process, so it can't run inside the REPL. */
-  readonly ownsTerminal?: true;
+  /**
+   * How the command uses the terminal. 'exclusive': it needs the terminal or the process to itself, so it can't run in
+   * the REPL. 'editor': it runs there only if the REPL can lend it a terminal. 'dashboard': it opens the dashboard.
+   */
+  readonly terminal?: 'exclusive' | 'editor' | 'dashboard';
+  /**
+   * With this many arguments and no flags, the command uses only the key in the first one, so a script may run it
+   * concurrently with commands on other keys.
+   */
+  readonly singleKeyArguments?: number;
   readonly load: () => Promise<{ readonly command: Declaration | GroupDeclaration }>;
 }
 
@@ -148,14 +182,19 @@ export interface Declaration {
    * the tests need it.
    */
   readonly schema?: (parts: SchemaParts) => ZodType | OutputSchema;
+  readonly traits?: TraitsOf<Record<string, unknown>>;
+  /** Throws if the arguments, as typed, are not safe in the REPL's current folder. */
+  readonly checkPaths?: (run: LocalRun, ...values: unknown[]) => void;
   /** Runs the command with its positional arguments. Throws on failure. */
   readonly action: (run: LocalRun, ...values: unknown[]) => Promise<void>;
 }
 
 interface Definition<Flags, Connection>
-  extends Omit<Declaration, 'flags' | 'connection' | 'action'> {
+  extends Omit<Declaration, 'flags' | 'connection' | 'traits' | 'checkPaths' | 'action'> {
   readonly flags?: Flags;
   readonly connection?: Connection;
+  readonly traits?: TraitsOf<NoInfer<OptionsOf<Flags>>>;
+  readonly checkPaths?: (run: NoInfer<LocalRun<Flags>>, ...values: never[]) => void;
   readonly action: (
     run: NoInfer<[Connection] extends ['none'] ? LocalRun<Flags> : Run<Flags>>,
     ...values: never[]
@@ -201,32 +240,4 @@ export function visibleCommands({
   commands,
 }: Pick<CommandContext, 'commands'>): readonly CommandEntry[] {
   return commands.filter(({ group }) => group !== undefined);
-}
-
-/** Whether a command is declared read-only. All other commands are assumed to make changes. */
-export function isReadOnly(
-  context: Pick<CommandContext, 'commands'>,
-  words: readonly string[],
-): boolean {
-  const [name = '', ...rest] = words.filter((word) => !word.startsWith('-'));
-  const readOnly = findCommand(context, name)?.readOnly ?? [];
-  if (readOnly === true) return true;
-  const subcommand = `${rest.join(' ')} `;
-  return readOnly.some((path) => subcommand.startsWith(`${path} `));
-}
-
-/** Whether a command line only requests help. Ignores a `-h` that may be a flag's value or that follows `--`. */
-export function isHelpRequest(words: readonly string[]): boolean {
-  const { flags, others } = partitionArguments(splitCommandLine(words).rest, ['-h', '--help']);
-  return flags.size > 0 && others.length === 0;
-}
-
-/** Whether a command line may make changes. False for unknown commands, which just fail. */
-export function mayMutate(context: CommandContext, words: readonly string[]): boolean {
-  const { name = '', rest } = splitCommandLine(words);
-  const entry = findCommand(context, name);
-  if (entry === undefined || isHelpRequest(words)) return false;
-  if (entry.name === 'ttl') return rest.some((word) => /^--(set|clear)/.test(word));
-  const names = partitionArguments(rest, []).operands.filter((word) => !word.startsWith('-'));
-  return !isReadOnly(context, [name, ...names]);
 }

@@ -8,28 +8,28 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Run a persistent node with gRPC, HTTP and etcd APIs',
     group: 'Node',
     kind: 'daemon',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./nodes/serve.ts'),
   },
   {
     name: 'dev',
     summary: 'Try mokv on a temporary local cluster (--top: with dashboard)',
     group: 'Node',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./nodes/dev.ts'),
   },
   {
     name: 'init',
     summary: "Prepare a node's certificates and settings without starting it",
     group: 'Node',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./nodes/serve/init.ts'),
   },
   {
     name: 'repl',
     summary: 'Run commands interactively over a persistent connection',
     group: 'Command line',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./command-line/repl.ts'),
   },
   {
@@ -37,6 +37,7 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Print the values of keys',
     group: 'Keys',
     readOnly: true,
+    singleKeyArguments: 1,
     load: () => import('./keys/read/get.ts'),
   },
   {
@@ -44,6 +45,7 @@ export const commandTable: readonly CommandEntry[] = [
     aliases: ['put'],
     summary: 'Write a key',
     group: 'Keys',
+    singleKeyArguments: 2,
     load: () => import('./keys/write/set.ts'),
   },
   {
@@ -91,7 +93,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'edit',
     summary: 'Edit a value in your editor',
     group: 'Keys',
-    ownsTerminal: true,
+    terminal: 'editor',
     load: () => import('./keys/write/edit.ts'),
   },
   {
@@ -186,14 +188,14 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'lock',
     summary: 'Run a program while holding a lock',
     group: 'Keys',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./keys/leases/lock.ts'),
   },
   {
     name: 'run',
     summary: 'Run a program with keys as environment variables or files',
     group: 'Keys',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./keys/run/run.ts'),
   },
   {
@@ -214,6 +216,7 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Open the live cluster dashboard',
     group: 'Cluster',
     readOnly: true,
+    terminal: 'dashboard',
     load: () => import('./cluster/top.ts'),
   },
   {
@@ -426,7 +429,37 @@ export const commandTable: readonly CommandEntry[] = [
   {
     name: '__stop',
     summary: 'Stop the programs orphaned by a terminated mokv process',
-    ownsTerminal: true,
+    terminal: 'exclusive',
     load: () => import('./keys/run/stop-orphans.ts'),
+  },
+];
+
+const inRepl = { group: 'Keys', readOnly: true } as const;
+
+/** Commands that are available only in the REPL. */
+export const folderCommandTable: readonly CommandEntry[] = [
+  {
+    ...inRepl,
+    name: 'cd',
+    summary: 'Change the current folder',
+    load: async () => ({ command: (await import('./keys/folders/cd.ts')).cdCommand }),
+  },
+  {
+    ...inRepl,
+    name: 'pwd',
+    summary: 'Print the current folder',
+    load: async () => ({ command: (await import('./keys/folders/cd.ts')).pwdCommand }),
+  },
+  {
+    ...inRepl,
+    name: 'ls',
+    summary: 'List one level of a folder',
+    load: () => import('./keys/folders/ls.ts'),
+  },
+  {
+    ...inRepl,
+    name: 'tree',
+    summary: 'Show a folder as a tree',
+    load: () => import('./keys/folders/tree.ts'),
   },
 ];

@@ -1,32 +1,36 @@
-import { Command } from 'commander';
+import { Command, type ParseOptionsResult } from 'commander';
 import { addConnectionFlags } from './arguments/connection-options.ts';
+import { repeatable } from './arguments/flags.ts';
+import { endOfFlags, splitWords, type Words } from './arguments/split-words.ts';
 import { rejectUnknownSubcommand } from './arguments/subcommands.ts';
-import {
-  type CommandContext,
-  type Declaration,
-  type GroupDeclaration,
-  type OutputOptions,
-  withOptions,
-} from './command-context.ts';
-import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
+import type { Declaration, GroupDeclaration } from './command-context.ts';
 import { helpFooter, helpLayout } from './help/long-help.ts';
 import { shortHelp } from './help/short-help.ts';
-import { formatStderrMessage, isJson } from './output/output.ts';
 import { addOutputOptions } from './output/output-options.ts';
 
 /** A commander command that keeps its declaration, and prints the short help for `-h`. */
 export class DeclaredCommand extends Command {
   readonly declaration: Declaration | GroupDeclaration;
+  /** Set when parsing reaches this command, even if it then fails. */
+  words: Words | undefined;
 
   constructor(name: string, declaration: Declaration | GroupDeclaration) {
     super(name);
     this.declaration = declaration;
   }
 
+  override parseOptions(args: string[]): ParseOptionsResult {
+    this.words = splitWords(this.options, args);
+    const { operands, unknown } = super.parseOptions(args);
+    if (this.commands.length > 0 && operands.length > 0) return { operands, unknown };
+    // After an unknown flag, commander would look for -h even among the words after `--`.
+    return { operands, unknown: unknown.slice(0, endOfFlags(unknown)) };
+  }
+
   override helpInformation(): string {
     const helper = this.createHelp();
     helper.prepareContext({ helpWidth: this.configureOutput().getOutHelpWidth?.() ?? 80 });
-    return this.args.find((word) => word === '-h' || word === '--help') === '-h'
+    return this.words?.unknown.find((word) => word === '-h' || word === '--help') === '-h'
       ? shortHelp(this, this.declaration, helper)
       : helper.formatHelp(this, helper) + helpFooter(this.declaration, helper);
   }
@@ -40,40 +44,30 @@ export function defaultSubcommandOf(command: Command | undefined): Command | und
   return command.commands.find((one) => one.name() === defaultSubcommand);
 }
 
-/** Registers a declared command, including its help, flags and action, under `parent`. */
+/** Registers a declared command, including its help and flags, under `parent`. `path` is like "member list". */
 export function declare(
   parent: Command,
-  name: string,
+  path: string,
   declaration: Declaration | GroupDeclaration,
-  context: CommandContext,
 ): void {
-  const command = new DeclaredCommand(name, declaration).copyInheritedSettings(parent);
+  const command = new DeclaredCommand(path.replace(/.* /, ''), declaration).copyInheritedSettings(
+    parent,
+  );
   parent.addCommand(command.configureHelp(helpLayout(command)));
   const { sentence, examples } = declaration;
   command.optionsGroup('Command:').helpCommand(false).summary(sentence);
   command.description(`${sentence}\n\nExamples:\n  ${examples.join('\n  ')}`);
   if ('subcommands' in declaration) {
     for (const [word, subcommand] of Object.entries(declaration.subcommands)) {
-      declare(command, word, subcommand, context);
+      declare(command, `${path} ${word}`, subcommand);
     }
-    rejectUnknownSubcommand(command);
+    rejectUnknownSubcommand(command, path);
     return;
   }
   if (declaration.alias) command.alias(declaration.alias);
   for (const argument of declaration.arguments ?? []) command.addArgument(argument);
   addFlags(command, declaration);
-  command.action(() => {
-    const timeoutSource = command.getOptionValueSource('timeout');
-    const run = withOptions(context, { ...command.opts<OutputOptions>(), timeoutSource });
-    const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
-    if (declaration.connection === 'none') return act();
-    const expiry = context.clients?.expiry ?? new ExpiryWarnings();
-    Object.assign(run, { expiry });
-    if (run.options.quiet) return act();
-    const warn = (message: string, hint: string): void =>
-      void run.stderr.write(formatStderrMessage(message, hint, run.environment.program));
-    return expiry.during({ isJson: isJson(run.options.output), warn }, act);
-  });
+  rejectRepeatedFlags(command);
 }
 
 /** Adds the declared flags and the shared flags to a command, in the order in which the help lists them. */
@@ -84,4 +78,16 @@ function addFlags(command: Command, declaration: Declaration): void {
   if (formats.length > 0) addOutputOptions(command, formats);
   for (const flag of forOutput) command.addOption(flag);
   if (connection !== 'none') addConnectionFlags(command, declaration);
+}
+
+/** Rejects repeated flags. By default, commander silently uses the last value. */
+function rejectRepeatedFlags(command: Command): void {
+  for (const option of command.options) {
+    if (option.parseArg === repeatable) continue;
+    let isGiven = false;
+    command.on(`option:${option.name()}`, () => {
+      if (isGiven) command.error(`error: option '${option.flags}' cannot be repeated`);
+      isGiven = true;
+    });
+  }
 }

@@ -22,12 +22,11 @@ if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 1
 
 /**
  * Ignores signals whose default action is harmful. SIGUSR1 opens the Node.js debugger in a process that may hold all
- * the data, and SIGUSR2 terminates the process. SIGHUP reloads a running node, but would kill one that is still
- * starting.
+ * the data, and SIGUSR2 terminates the process. SIGHUP would kill a node that is still starting, so start.ts
+ * decides what it means.
  */
 function ignoreStraySignals(): void {
-  const isNode = process.argv.some((word) => word === 'serve' || word.startsWith('--config-file'));
-  for (const signal of ['SIGUSR1', 'SIGUSR2', ...(isNode ? ['SIGHUP'] : [])]) {
+  for (const signal of ['SIGUSR1', 'SIGUSR2', 'SIGHUP']) {
     process.on(signal, () => undefined);
   }
 }

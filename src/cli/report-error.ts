@@ -4,21 +4,25 @@ import { jsonText } from '../shared/text/quoted.ts';
 import { redactSecrets } from '../shared/text/secret-text.ts';
 import { devQuorumHint } from '../terminal/dashboard-host.ts';
 import { plain } from '../terminal/styled-text.ts';
-import type { CommandContext } from './command-context.ts';
+import type { CommandContext, ParsedCommand } from './command-context.ts';
 import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf } from './exit-codes.ts';
 import { formatStderrMessage, write } from './output/output.ts';
 
-export interface Report {
+interface Report {
   readonly kind: CommandKind;
   readonly json: boolean;
+}
+
+export function reportFor(parsed: ParsedCommand | undefined): Report {
+  return { kind: parsed?.entry?.kind ?? 'client', json: parsed?.isJson ?? false };
 }
 
 /** Prints a command's error on stderr and returns the exit code. */
 export async function reportError(
   error: unknown,
   context: CommandContext,
-  report: Report = { kind: 'client', json: false },
+  report: Report = reportFor(undefined),
 ): Promise<number> {
   const { stderr, environment, dashboardHost, onError } = context;
   const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
@@ -47,7 +51,7 @@ function withDevHint(error: unknown): unknown {
 export function errorReport(
   error: unknown,
   { debug, program }: Environment,
-  { kind, json }: Report,
+  { kind, json } = reportFor(undefined),
 ): { readonly text: string; readonly exit: number; readonly hasHint: boolean } {
   const known = asMokvError(error);
   const { code, message, requestId } = known;

@@ -1,27 +1,29 @@
 import { setImmediate } from 'node:timers/promises';
 import { race } from '../shared/async/abort.ts';
-import { MokvError } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import { isUnderNohup } from '../supervisor/process/nohup.ts';
-import { splitCommandLine, wantsJson } from './arguments/argv.ts';
-import { type CommandContext, findCommand } from './command-context.ts';
-import { commandTable } from './command-table.ts';
+import type { CommandContext, ParsedCommand } from './command-context.ts';
+import { commandTable, folderCommandTable } from './command-table.ts';
 import { readEnvironment } from './environment.ts';
 import { exitCodeOfSignal } from './exit-codes.ts';
-import { reloadsOnSighup } from './nodes/sighup.ts';
-import { errorReport } from './report-error.ts';
+import { parseCommand } from './parse-command.ts';
+import { errorReport, reportFor } from './report-error.ts';
 import { run } from './run.ts';
 
 /** Runs the command in `process.argv` and exits with its exit code. */
 export async function start(): Promise<never> {
   const interruption = new AbortController();
   const abandoned = abortAfter(interruption.signal, limits.interruptedOutputMs);
-  const context = processContext(interruption, abandoned);
-  exitOnUncaughtError(context);
-  handleOutputErrors(context, interruption);
-  const exit = await run(context);
+  const context = processContext(interruption.signal, abandoned);
+  const parsing = parseCommand(context);
+  handleSignals(interruption, parsing);
+  let parsed: ParsedCommand | undefined;
+  process.on('uncaughtException', (error) => exitOnUncaughtError(error, context, parsed));
+  parsed = await parsing;
+  handleOutputErrors(context, parsed, interruption);
+  const exit = await run(context, parsed);
   // A node must exit even if nothing reads its output.
-  if (!reloadsOnSighup(context.argv)) await flushOutput(exit, abandoned);
+  if (!parsed.traits.isDaemon) await flushOutput(exit, abandoned);
   // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
   process.exit(exit);
@@ -52,23 +54,26 @@ const limits = {
   interruptedOutputMs: 1000,
 } as const;
 
-function processContext(interruption: AbortController, abandoned: AbortSignal): CommandContext {
-  const argv = process.argv.slice(2);
+function handleSignals(interruption: AbortController, parsing: Promise<ParsedCommand>): void {
   let interruptedAt = Number.POSITIVE_INFINITY;
-  const sighup = reloadsOnSighup(argv) ? [] : (['SIGHUP'] as const);
-  for (const signal of ['SIGINT', 'SIGTERM', ...sighup] as const) {
-    process.on(signal, () => {
-      if (signal === 'SIGHUP' && isUnderNohup()) return;
-      const sinceMs = performance.now() - interruptedAt;
-      if (sinceMs > limits.duplicateSignalMs) process.exit(exitCodeOfSignal(signal));
-      if (interruption.signal.aborted) return;
-      interruptedAt = performance.now();
-      interruption.abort(signal);
-    });
-  }
+  const interrupt = (signal: NodeJS.Signals): void => {
+    const sinceMs = performance.now() - interruptedAt;
+    if (sinceMs > limits.duplicateSignalMs) process.exit(exitCodeOfSignal(signal));
+    if (interruption.signal.aborted) return;
+    interruptedAt = performance.now();
+    interruption.abort(signal);
+  };
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => interrupt(signal));
+  process.on('SIGHUP', async () => {
+    if (!(await parsing).traits.isDaemon && !isUnderNohup()) interrupt('SIGHUP');
+  });
+}
+
+function processContext(signal: AbortSignal, abandoned: AbortSignal): CommandContext {
   return {
-    argv,
+    argv: process.argv.slice(2),
     commands: commandTable,
+    folderCommands: folderCommandTable,
     environment: readEnvironment(),
     // A getter, because the first access opens stdin, which takes time and keeps the process alive.
     get stdin() {
@@ -76,18 +81,26 @@ function processContext(interruption: AbortController, abandoned: AbortSignal): 
     },
     stdout: Object.assign(process.stdout, { abandoned }),
     stderr: process.stderr,
-    signal: interruption.signal,
+    signal,
   };
 }
 
-function handleOutputErrors(context: CommandContext, interruption: AbortController): void {
-  const { stdout, stderr } = context;
+function handleOutputErrors(
+  { stdout, stderr, signal }: CommandContext,
+  { traits }: ParsedCommand,
+  interruption: AbortController,
+): void {
+  // A closed pipe, as in `mokv list | head`, usually means that the reader has read enough. That is not so after
+  // Ctrl-C, which also terminates the reader.
+  const {
+    onClosedPipe = () => process.exit(signal.aborted ? exitCodeOfSignal(signal.reason) : 0),
+  } = traits;
   // Treat EIO (a closed terminal) as SIGHUP without waiting for the real signal, so that a node running with a REPL
   // shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO') interruption.abort('SIGHUP');
     else if (error.code !== 'EPIPE') throw toFileError(error, 'write', 'to stdout');
-    else if (interruption.signal.reason !== 'SIGHUP') exitOnClosedPipe(context);
+    else if (signal.reason !== 'SIGHUP') onClosedPipe();
   });
   // If stderr fails, drop the message and unblock any waiting writer, so that the exit code is still correct.
   stderr.on('error', (error: NodeJS.ErrnoException) => {
@@ -96,33 +109,18 @@ function handleOutputErrors(context: CommandContext, interruption: AbortControll
   });
 }
 
-/**
- * Handles a closed stdout pipe, as in `mokv list | head`. Most commands exit with 0. `mokv batch` fails instead,
- * because some of its operations may not have run.
- */
-function exitOnClosedPipe({ argv, signal }: CommandContext): void {
-  const { name } = splitCommandLine(argv);
-  // The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run.
-  if (name === 'repl' || ((name === 'serve' || name === 'dev') && argv.includes('--repl'))) return;
-  // Ctrl-C also terminates the reader, in which case the closed pipe does not mean that it has read enough.
-  if (name !== 'batch') process.exit(signal.aborted ? exitCodeOfSignal(signal.reason) : 0);
-  throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, so the batch may be incomplete', {
-    hint: 'redirect the results to a file, or suppress them with -q',
-  });
-}
-
 /** Reports uncaught errors in mokv's format. Node's default handler would print the surrounding source code. */
-function exitOnUncaughtError({ argv, commands, environment, stderr }: CommandContext): void {
-  process.on('uncaughtException', (error) => {
-    // A running node has its own handler, which shuts it down gracefully.
-    if (process.listenerCount('uncaughtException') > 1) return;
-    const { kind = 'client' } = findCommand({ commands }, splitCommandLine(argv).name ?? '') ?? {};
-    const json = wantsJson(argv, environment);
-    const { text, exit } = errorReport(error, environment, { kind, json });
-    // Run the exit handlers first: the dashboard leaves the alternate screen on exit, which would erase the message.
-    process.emit('exit', exit);
-    process.removeAllListeners('exit');
-    stderr.write(text);
-    process.exit(exit);
-  });
+function exitOnUncaughtError(
+  error: unknown,
+  { environment, stderr }: CommandContext,
+  parsed: ParsedCommand | undefined,
+): void {
+  // A running node has its own handler, which shuts it down gracefully.
+  if (process.listenerCount('uncaughtException') > 1) return;
+  const { text, exit } = errorReport(error, environment, reportFor(parsed));
+  // Run the exit handlers first: the dashboard leaves the alternate screen on exit, which would erase the message.
+  process.emit('exit', exit);
+  process.removeAllListeners('exit');
+  stderr.write(text);
+  process.exit(exit);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { splitCommandLine, wantsJson } from './argv.ts';
+import { splitCommandLine } from './argv.ts';
 
 describe('splitCommandLine', () => {
   it.each([
@@ -18,23 +18,10 @@ describe('splitCommandLine', () => {
     [['--bootstrap', 'serve'], 'serve', ['--bootstrap']],
     [['--data-dir=d', 'data', 'inspect'], 'data', ['inspect', '--data-dir=d']],
     [['--help'], undefined, ['--help']],
+    [['-c', '--version'], undefined, ['--context', '--version']],
+    [['--context', '--bootstrap'], undefined, ['--context', '--bootstrap']],
+    [['--key', '-c', 'get'], 'get', ['--key', '-c']],
   ])('%j', (argv, name, rest) => {
     expect(splitCommandLine(argv)).toEqual({ name, rest });
-  });
-});
-
-describe('wantsJson', () => {
-  it.each([
-    [['get', '-j'], true],
-    [['get', '--json'], true],
-    [['get', '-o', 'json'], true],
-    [['get', '--output', 'ndjson'], true],
-    [['get', '-ojson'], true],
-    [['get', '--output=json'], true],
-    [['get', '-o', 'plain'], false],
-    [['get', 'json'], false],
-    [['get', '-o'], false],
-  ])('%j is %s', (argv, expected) => {
-    expect(wantsJson(argv, { output: undefined })).toBe(expected);
   });
 });

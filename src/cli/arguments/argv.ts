@@ -1,33 +1,26 @@
-import type { Environment } from '../environment.ts';
+import { Command, type Option } from 'commander';
+import { outputFormats } from '../output/output.ts';
+import { addOutputOptions } from '../output/output-options.ts';
+import { addConnectionFlags } from './connection-options.ts';
+import { consistencyFlags } from './consistency-option.ts';
+import { endOfFlags } from './split-words.ts';
 
-/** Flags with a value that may precede the command, as in `mokv -e host:port get key`. */
-const leadingFlags = new Set([
-  '-c',
-  '--context',
-  '-e',
-  '--endpoints',
-  '--addr',
-  '--cacert',
-  '--cert',
-  '--key',
-  '--token-file',
-  '--server-name',
-  '--timeout',
-  '-o',
-  '--output',
-  '-w',
-  '--write-out',
-  '--color',
-  '--consistency',
-  '--max-lag',
-]);
+let shared: readonly Option[] | undefined;
 
-const switches = new Set(['-j', '--json', '-q', '--quiet', '-v', '--verbose', '--insecure']);
+/** The flags that many commands share. They may precede the command, as in `mokv -e host:port get key`. */
+export function sharedFlags(): readonly Option[] {
+  shared ??= [
+    ...addConnectionFlags(addOutputOptions(new Command(), outputFormats), {}).options,
+    ...consistencyFlags,
+  ];
+  return shared;
+}
 
 /** Returns how many arguments a flag occupies, including its value, or undefined for a command-specific flag. */
-export function flagLength(flag: string): 1 | 2 | undefined {
-  if (switches.has(flag) || flag.includes('=')) return 1;
-  return leadingFlags.has(flag) ? 2 : undefined;
+export function flagLength(word: string): 1 | 2 | undefined {
+  if (word.includes('=')) return 1;
+  const option = sharedFlags().find(({ short, long }) => word === short || word === long);
+  return option && (option.required ? 2 : 1);
 }
 
 /**
@@ -49,16 +42,39 @@ export interface CommandLine {
  * and node flags without a command imply `serve`.
  */
 export function splitCommandLine(argv: readonly string[]): CommandLine {
-  const index = commandIndex(argv);
-  if (startsNode(argv, index)) return { name: 'serve', rest: argv };
-  // Expand -c before moving it after the command, which may define its own -c.
-  const leading = argv.slice(0, index).map((word) => (word === '-c' ? '--context' : word));
-  const [name, ...rest] = argv.slice(index);
-  if (name === undefined && leading.includes('--version')) return { name: 'version', rest: [] };
+  const flags = leadingFlags(argv);
+  const names = flags.map(([flag]) => flag);
+  const [name, ...rest] = argv.slice(flags.flat().length);
+  if (startsNode(names, name)) return { name: 'serve', rest: argv };
+  if (name === undefined && names.includes('--version')) return { name: 'version', rest: [] };
   if (name === 'help' && rest[0] !== undefined) {
     return { name: rest[0], rest: withFlags(rest.slice(1), ['--help']) };
   }
+  // Expand -c before moving it after the command, which may define its own -c.
+  const leading = flags.flatMap(([flag, ...value]) => [
+    flag === '-c' ? '--context' : flag,
+    ...value,
+  ]);
   return { name, rest: withFlags(rest, leading) };
+}
+
+/** Returns the index of the command, or the length of `argv` if there is none. */
+export function commandIndex(argv: readonly string[]): number {
+  return leadingFlags(argv).flat().length;
+}
+
+/** Returns the flags before the command, each with its value if that is a separate word. */
+function leadingFlags([flag, ...rest]: readonly string[]): (readonly [string, ...string[]])[] {
+  if (!flag?.startsWith('-')) return [];
+  const value = rest.splice(0, (flagLength(flag) ?? 1) - 1);
+  return [[flag, ...value], ...leadingFlags(rest)];
+}
+
+/** Whether the flags are node flags without a command. `next` is the word after them, which may be a flag's value. */
+function startsNode(flags: readonly string[], next: string | undefined): boolean {
+  if (next !== undefined) return nodeFlag.test(flags.at(-1) ?? '');
+  const names = flags.map((word) => word.replace(/=.*/s, ''));
+  return names.some((name) => name === '--bootstrap' || nodeFlag.test(name));
 }
 
 /** Adds flags to the end of a command, but before `--`. */
@@ -66,74 +82,10 @@ export function withFlags(words: readonly string[], flags: readonly string[]): r
   return words.toSpliced(endOfFlags(words), 0, ...flags);
 }
 
-/** Returns the index of the `--` flag terminator, or the number of words if there is none. */
-export function endOfFlags(words: readonly string[]): number {
-  return words.includes('--') ? words.indexOf('--') : words.length;
-}
-
-/**
- * Returns an error message for `-h HOST` or `-e URL`. Both are other tools' syntax, which commander would silently
- * accept.
- */
-export function findMisusedFlag(argv: readonly string[]): string | undefined {
-  if (hasRedisHostFlag(argv)) return '-h shows help; use -e to specify a server';
-  const flags = argv.slice(0, endOfFlags(argv));
-  const hasUrl = /(^|\0)(-e\0|--endpoints[\0=])https?:\/\/[^/]/.test(flags.join('\0'));
-  return hasUrl ? 'an endpoint must be host:port, not a URL' : undefined;
-}
-
 /** Whether `-h` specifies a host, as in redis-cli, instead of requesting help. */
-export function hasRedisHostFlag(argv: readonly string[]): boolean {
-  const index = argv.indexOf('-h');
-  if (index < 0 || index > endOfFlags(argv)) return false;
-  const [host = '', next] = argv.slice(index + 1);
+export function hasRedisHostFlag(words: readonly string[]): boolean {
+  const index = words.indexOf('-h');
+  if (index < 0 || index > endOfFlags(words)) return false;
+  const [host = '', next] = words.slice(index + 1);
   return next === '-p' || /^(localhost|[\w-]+(\.[\w-]+){2,})$/.test(host);
 }
-
-/** Whether the arguments are node flags without a command. `index` is the position of the first non-flag word. */
-function startsNode(argv: readonly string[], index: number): boolean {
-  if (index < argv.length) return nodeFlag.test(argv[index - 1] ?? '');
-  const names = argv.map((word) => word.replace(/=.*/s, ''));
-  return names.some((name) => name === '--bootstrap' || nodeFlag.test(name));
-}
-
-/** Returns the index of the command, or the length of `argv` if there is none. */
-export function commandIndex(argv: readonly string[]): number {
-  let index = 0;
-  while (argv[index]?.startsWith('-')) index += leadingFlags.has(argv[index] ?? '') ? 2 : 1;
-  return Math.min(index, argv.length);
-}
-
-/**
- * Whether errors should be printed as JSON. Scans `argv` directly so that it also works when commander fails to parse
- * the command line.
- */
-export function wantsJson(
-  argv: readonly string[],
-  environment: Pick<Environment, 'output'>,
-): boolean {
-  return requestedFormats(argv, environment).some(
-    (format) => format === 'json' || format === 'ndjson',
-  );
-}
-
-/** Returns the output formats requested by flags, falling back to MOKV_OUTPUT. */
-export function requestedFormats(
-  argv: readonly string[],
-  { output }: Pick<Environment, 'output'>,
-): readonly (string | undefined)[] {
-  const formats = argv.flatMap((argument, index) => {
-    if (argument === '-j' || argument === '--json') return ['json'];
-    if (valueFlags.has(argument)) return ['raw'];
-    if (outputFlags.has(argument)) return [argv[index + 1] ?? ''];
-    const { format } =
-      /^(?:-[ow]|--output=|--write-out=)(?<format>.+)$/.exec(argument)?.groups ?? {};
-    return format === undefined ? [] : [format];
-  });
-  return formats.length === 0 ? [output] : formats;
-}
-
-/** These flags disable JSON output, overriding MOKV_OUTPUT. */
-const valueFlags = new Set(['--raw', '--base64', '--hex']);
-
-const outputFlags = new Set(['-o', '--output', '-w', '--write-out']);

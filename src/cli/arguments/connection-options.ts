@@ -23,10 +23,10 @@ import type { noteFlag } from './write-options.ts';
 export function addConnectionFlags(
   command: Command,
   { connection, timeout }: Pick<Declaration, 'connection' | 'timeout'>,
-): void {
+): Command {
   // Omit the short flag if the command already uses it, as `mokv repl -c` does.
   const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
-  command
+  return command
     .optionsGroup('Connection:')
     .option(`${short}--context <context>`, "saved cluster and credentials; see 'mokv context'")
     .option(

@@ -11,7 +11,7 @@ export async function warnAboutConsumedFlags(
   words: readonly string[],
 ): Promise<void> {
   const [program] = words;
-  if (program === undefined || run.argv.includes('--')) return;
+  if (program === undefined || run.parsed?.literals !== undefined) return;
   const consumed = run.argv.slice(run.argv.lastIndexOf(program)).find((word) => /^-./.test(word));
   if (consumed === undefined) return;
   const message = `${quoted(consumed)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;

@@ -17,14 +17,17 @@ import { createTemporaryDirectory } from '../../shared/files/temporary-directory
 import { decodeText } from '../../shared/formats/text.ts';
 import { checkText } from '../../shared/keys/check-key.ts';
 import { limits as storeLimits } from '../../shared/keys/size-limits.ts';
-import type { CommandContext } from '../command-context.ts';
+import { argument } from './flags.ts';
 
 const limits = {
   /** Enough bytes to detect a file's format. */
   headBytes: 64,
 } as const;
 
-export type InputContext = Pick<CommandContext, 'stdin' | 'signal'>;
+export interface InputContext {
+  readonly stdin: Readable & { readonly isTTY?: boolean };
+  readonly signal: AbortSignal;
+}
 
 /**
  * Reads lines from a file, or from stdin if the file is `-` or undefined. Skips blank lines and comments. A bare CR
@@ -119,6 +122,12 @@ export interface ValueInput {
   readonly isBase64: boolean;
 }
 
+/** The argument that `readValue` reads. The REPL completes file names after its `@`. */
+export const valueArgument = argument(
+  '[value]',
+  'value to write, or @file; reads stdin if omitted or -; use @@x for a literal @x',
+);
+
 /**
  * Reads the value to write. `-` or no argument means stdin, `@file` a file, `@@x` the text `@x`; any other argument,
  * and any argument after `--`, is the value itself.
@@ -212,7 +221,7 @@ function valueTooLongError(): MokvError {
  * the first bytes, so that an endless stream in the wrong format can't fill the disk.
  */
 export async function withSpooledStdin<Result>(
-  { stdin, signal }: CommandContext,
+  { stdin, signal }: InputContext,
   checkHead: (head: Buffer) => void,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {

@@ -1,8 +1,11 @@
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { flag } from '../arguments/flags.ts';
+import type { Words } from '../arguments/split-words.ts';
 import { defineCommand, type Run } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { runShell } from '../repl/run-shell.ts';
 import { shellEnvironment } from '../repl/shell-environment.ts';
+import { replTraits } from '../traits.ts';
 
 const flags = [
   flag('-c, --commands <text>', 'run these semicolon-separated commands and exit'),
@@ -25,8 +28,16 @@ that command's code. With --continue, commands on different keys run
 concurrently, which is much faster. Type help in the REPL to list its commands.`,
   flags,
   formats: [],
+  traits: { ...replTraits, excessHint },
   action: repl,
 });
+
+function excessHint({ operands }: Words): string {
+  const line = operands.map(shellWord).join(' ');
+  return operands.length === 1
+    ? `to run a script: mokv repl < ${line}`
+    : `to run a command: mokv repl -c ${shellWord(line)}`;
+}
 
 async function repl(run: Run<typeof flags>): Promise<void> {
   const isTimeoutGiven = run.options.timeoutSource === 'cli';

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { visibleCommands } from '../command-context.ts';
-import { findSchema } from '../command-line/schema.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 const context = commandContext();
@@ -20,9 +19,9 @@ it.each([...Map.groupBy(withJson, (path) => path.split(' ')[0])])(
     let schemas = '';
     for (const path of commands) {
       const words = path.split(' ');
-      expect((await findSchema(context, words))?.path).toBe(path);
       const { exit, stdout } = await runCommand(['schema', ...words]);
       expect(exit).toBe(0);
+      expect(JSON.parse(stdout).title).toBe(`mokv ${path} -o json`);
       schemas += stdout;
     }
     await expect(schemas).toMatchFileSnapshot(`golden/${name}.txt`);

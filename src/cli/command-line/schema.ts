@@ -1,13 +1,10 @@
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { argument, flag } from '../arguments/flags.ts';
-import { withDefaultSubcommand } from '../arguments/subcommands.ts';
 import {
-  type CommandContext,
   type CommandEntry,
   type Declaration,
   defineCommand,
-  findCommand,
   type GroupDeclaration,
   type LocalRun,
   type OutputSchema,
@@ -29,18 +26,16 @@ export const command = defineCommand({
   flags,
   formats: [],
   connection: 'none',
+  traits: { isPaged: true },
   action: printSchema,
 });
 
 async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promise<void> {
   const { stdout, options } = run;
-  if (words.length === 0) {
-    await write(stdout, (await commandsWithSchema(run)).map((path) => `${path}\n`).join(''));
-    return;
-  }
-  const found = await findSchema(run, words);
-  if (found === undefined || found.path !== words.join(' '))
-    throw await schemaNotFoundError(run, words);
+  const schemas = await loadSchemas(run.commands.filter(({ name }) => name === (words[0] ?? name)));
+  if (words.length === 0) return write(stdout, schemas.map(({ path }) => `${path}\n`).join(''));
+  const found = schemas.find(({ path }) => path === words.join(' '));
+  if (found === undefined) throw schemaNotFoundError(schemas, words.join(' '));
   const format = options.lines ? 'ndjson' : 'json';
   // Zod's `io: 'input'` mode generates a schema that allows additional properties, so it stays valid when later mokv
   // versions add output fields.
@@ -51,18 +46,9 @@ async function printSchema(run: LocalRun<typeof flags>, words: string[]): Promis
   await write(stdout, `${JSON.stringify(document, null, 2)}\n`);
 }
 
-async function commandsWithSchema({ commands }: CommandContext): Promise<string[]> {
-  const all = await Promise.all(commands.map(loadSchemas));
-  return all.flat().map(({ path }) => path);
-}
-
-async function schemaNotFoundError(
-  context: CommandContext,
-  words: readonly string[],
-): Promise<MokvError> {
-  const paths = await commandsWithSchema(context);
-  const below = paths.filter((path) => path.startsWith(`${words.join(' ')} `));
-  return new MokvError('NOT_FOUND', `no schema found for ${quoted(words.join(' '))}`, {
+function schemaNotFoundError(schemas: readonly NamedSchema[], typed: string): MokvError {
+  const below = schemas.map(({ path }) => path).filter((path) => path.startsWith(`${typed} `));
+  return new MokvError('NOT_FOUND', `no schema found for ${quoted(typed)}`, {
     hint:
       below.length > 0
         ? `available schemas: ${below.join(', ')}`
@@ -76,22 +62,10 @@ interface NamedSchema {
   readonly schema: OutputSchema;
 }
 
-/** Finds the schema of the command at the beginning of a command line. */
-export async function findSchema(
-  context: Pick<CommandContext, 'commands'>,
-  words: readonly string[],
-): Promise<NamedSchema | undefined> {
-  const [name = '', ...rest] = words;
-  const entry = findCommand(context, name);
-  if (entry === undefined) return undefined;
-  const { command } = await entry.load();
-  const line = [entry.name, ...withDefaultSubcommand(command, rest), ''].join(' ');
-  return (await loadSchemas(entry)).find(({ path }) => line.startsWith(`${path} `));
-}
-
-/** Returns the schemas of a command and its subcommands. */
-async function loadSchemas({ name, load }: CommandEntry): Promise<NamedSchema[]> {
-  return collectSchemas(name, (await load()).command);
+/** Returns the schemas of the commands and their subcommands. */
+async function loadSchemas(entries: readonly CommandEntry[]): Promise<NamedSchema[]> {
+  const all = entries.map(async ({ name, load }) => collectSchemas(name, (await load()).command));
+  return (await Promise.all(all)).flat();
 }
 
 function collectSchemas(path: string, command: Declaration | GroupDeclaration): NamedSchema[] {

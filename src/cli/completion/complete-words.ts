@@ -1,11 +1,10 @@
 import { Command, type Option } from 'commander';
-import { addConnectionFlags } from '../arguments/connection-options.ts';
+import { commandIndex, sharedFlags } from '../arguments/argv.ts';
 import { placeholderOf } from '../arguments/flags.ts';
+import { isFlag, splitWords } from '../arguments/split-words.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { defaultSubcommandOf } from '../declare.ts';
 import { topics } from '../help-topics.ts';
-import { outputFormats } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
 import { loadProgram } from '../program.ts';
 import { type Candidate, type Completion, completeValue } from './completion-values.ts';
 
@@ -16,11 +15,9 @@ export async function completeWords(
 ): Promise<Completion> {
   const current = words.at(-1) ?? '';
   const position = await positionAfter(context, words.slice(0, -1));
-  const { candidates, next } = await candidatesAt(
-    context,
-    current.startsWith('-') ? inDefaultSubcommand(position) : position,
-    current,
-  );
+  const implied = current.startsWith('-') ? defaultSubcommandOf(position.command) : undefined;
+  const command = implied ?? position.command;
+  const { candidates, next } = await candidatesAt(context, { ...position, command }, current);
   const matching = candidates.filter(({ word }) => word.startsWith(current));
   return { candidates: matching, next };
 }
@@ -43,83 +40,49 @@ export async function positionAfter(
   context: CommandContext,
   words: readonly string[],
 ): Promise<Position> {
-  let position: Position = {
-    command: rootCommand(context),
-    argumentCount: 0,
-    pending: undefined,
-    given: {},
-    isLiteral: false,
-  };
-  for (const word of words) position = await advance(context, position, word);
-  return position;
-}
-
-async function advance(
-  context: CommandContext,
-  position: Position,
-  word: string,
-): Promise<Position> {
-  const { pending, given, command } = position;
-  if (pending !== undefined && consumesWord(pending, word)) {
-    return {
-      ...position,
-      pending: undefined,
-      given: { ...given, [pending.attributeName()]: word },
-    };
-  }
-  if (position.isLiteral) return { ...position, argumentCount: position.argumentCount + 1 };
-  if (word === '--') return { ...position, pending: undefined, isLiteral: true };
-  if (word.startsWith('-') && word !== '-') {
-    return advanceByFlag({ ...inDefaultSubcommand(position), pending: undefined }, word);
-  }
-  const child = command === undefined ? undefined : await childOf(context, command, word);
-  if (child !== undefined) return { ...position, command: child, argumentCount: 0 };
-  const isUnknownCommand = command !== undefined && isGroup(command);
+  const start = commandIndex(words);
+  const [command, rest] = await findSubcommand(context, rootCommand(context), words.slice(start));
+  const leading = splitWords(sharedFlags(), words.slice(0, start));
+  const { flags, operands, unknown, literals } = splitWords(command.options, rest);
+  const all = [...leading.flags, ...flags];
+  const { option: last, value } = all.at(-1) ?? {};
+  const isLastWord = !value && !literals && [last?.short, last?.long].includes(words.at(-1));
+  const pending = isLastWord && (last?.required || last?.optional) ? last : undefined;
+  const argumentCount = operands.length + unknown.filter((word) => !isFlag(word)).length;
   return {
-    ...position,
-    command: isUnknownCommand ? undefined : command,
-    argumentCount: position.argumentCount + 1,
+    command: isGroup(command) && argumentCount > 0 ? undefined : command,
+    argumentCount,
+    pending,
+    given: Object.fromEntries(
+      all.flatMap((one) => (one.value ? [[one.option.attributeName(), one.value]] : [])),
+    ),
+    isLiteral: literals !== undefined,
   };
 }
 
-function inDefaultSubcommand(position: Position): Position {
-  return { ...position, command: defaultSubcommandOf(position.command) ?? position.command };
+/** Returns the deepest subcommand that the words name, and the words after its name. */
+async function findSubcommand(
+  context: CommandContext,
+  command: Command,
+  words: readonly string[],
+): Promise<readonly [Command, readonly string[]]> {
+  const [word = '', ...rest] = words;
+  if (isFlag(word)) return [defaultSubcommandOf(command) ?? command, words];
+  const entry = command.parent === null ? findCommand(context, word) : undefined;
+  const child = entry
+    ? (await loadProgram(context, [entry])).commands[0]
+    : command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+  return child === undefined ? [command, words] : findSubcommand(context, child, rest);
 }
 
-/** Whether `word` is the option's value. An option with an optional value doesn't consume a following flag. */
-function consumesWord(option: Option, word: string): boolean {
-  return option.required || !word.startsWith('-');
-}
-
-function advanceByFlag(position: Position, word: string): Position {
-  const [flag = '', ...rest] = word.split('=');
-  const option = position.command?.options.find(
-    ({ long, short }) => long === flag || short === flag,
-  );
-  if (!option?.required && !option?.optional) return position;
-  if (rest.length === 0) return { ...position, pending: option };
-  return { ...position, given: { ...position.given, [option.attributeName()]: rest.join('=') } };
-}
-
-/** Creates a command with the flags that may precede a command, and with all commands as subcommands. */
+/** Creates a command with the output and connection flags, and with all commands as subcommands. */
 function rootCommand(context: CommandContext): Command {
   const root = new Command('mokv').helpCommand(false);
-  addConnectionFlags(addOutputOptions(root, outputFormats), {});
+  for (const option of sharedFlags()) if (option.helpGroupHeading) root.addOption(option);
   for (const { name, summary } of visibleCommands(context)) root.command(name).summary(summary);
   const help = root.command('help').summary('Show help for a command or topic');
   help.argument('[topic]');
   return root;
-}
-
-async function childOf(
-  context: CommandContext,
-  command: Command,
-  word: string,
-): Promise<Command | undefined> {
-  const isRoot = command.parent === null;
-  const entry = isRoot ? findCommand(context, word) : undefined;
-  if (entry !== undefined) return (await loadProgram(context, [entry])).commands[0];
-  return command.commands.find((one) => one.name() === word || one.aliases().includes(word));
 }
 
 function isGroup(command: Command): boolean {
@@ -132,7 +95,8 @@ async function candidatesAt(
   current: string,
 ): Promise<Completion> {
   if (command === undefined) return { candidates: [], next: 'done' };
-  if (pending !== undefined && consumesWord(pending, current)) {
+  // An optional value cannot look like a flag.
+  if (pending !== undefined && (pending.required || !current.startsWith('-'))) {
     return completeValue(context, given, { ...completionTargetOf(pending), current });
   }
   if (current.startsWith('-') && !isLiteral) {

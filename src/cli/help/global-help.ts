@@ -1,4 +1,4 @@
-import { partitionArguments } from '../arguments/partition-arguments.ts';
+import { valuesOf, type Words } from '../arguments/split-words.ts';
 import {
   type CommandContext,
   type CommandEntry,
@@ -28,9 +28,9 @@ const commonCommands = [
 const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
 
 /** Renders `mokv help`. It must fit an 80x24 terminal, so that the common commands don't scroll out of view. */
-export async function globalHelp(context: CommandContext): Promise<string> {
-  const { argv, environment, stdout } = context;
-  const color = partitionArguments(argv, ['--color=']).flags.get('--color');
+export async function globalHelp(context: CommandContext, words: Words): Promise<string> {
+  const { environment, stdout } = context;
+  const color = valuesOf(words, '--color').at(-1);
   const options: OutputOptions = color === 'never' || color === 'always' ? { color } : {};
   const paint = await loadChalk(colorLevel(options, environment, stdout));
   const entries = commonCommands.map((usage) => findCommand(context, usage.replace(/ .*/, '')));

@@ -1,15 +1,13 @@
-import { Command } from 'commander';
-import { addConnectionFlags } from '../arguments/connection-options.ts';
+import { sharedFlags } from '../arguments/argv.ts';
 import { type VariableKey, variableNames } from '../environment.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
 import { type TopicName, topics } from '../help-topics.ts';
-import { formatReplLine, translate } from '../other-tools/translate.ts';
 import { outputFormats } from '../output/output.ts';
 import { type Row, twoColumns } from './layout.ts';
 
-/** The text of `mokv help TOPIC`, in Markdown. */
-export function topicText(name: TopicName): string {
-  return `# ${name}: ${topics[name]}\n\n${bodies[name]}`;
+/** The text of `mokv help TOPIC`, in Markdown. `otherTools` is the body of that topic, which the translators generate. */
+export function topicText(name: TopicName, otherTools: string): string {
+  return `# ${name}: ${topics[name]}\n\n${{ ...bodies, 'other-tools': otherTools }[name]}`;
 }
 
 /** Formats the rows as an indented Markdown code block. */
@@ -17,15 +15,13 @@ function block(rows: readonly Row[]): string {
   return twoColumns(rows, '    ');
 }
 
-function connectionFlags(): Row[] {
-  const command = new Command();
-  addConnectionFlags(command, {});
-  return command.options.filter(({ hidden }) => !hidden).map((one) => [one.flags, one.description]);
-}
+const connectionFlags = sharedFlags()
+  .filter(({ helpGroupHeading, hidden }) => helpGroupHeading === 'Connection:' && !hidden)
+  .map(({ flags, description }): Row => [flags, description]);
 
 const connection = `Every command that connects to a cluster accepts these flags:
 
-${block(connectionFlags())}
+${block(connectionFlags)}
 MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on set the same values: see
 'mokv help environment'. To save them under a name, see 'mokv help contexts'.
 
@@ -226,35 +222,7 @@ file is rejected and logged, and the previous rules stay in effect. To issue a
 certificate for alice, run 'mokv cert client alice'.
 `;
 
-const foreignLines = `KEYS a*; SCAN 0 MATCH a* COUNT 10; DBSIZE; MGET a b; MSET a 1 b 2
-SET k v EX 10 NX; SETEX k 10 v; SETNX k v; GETSET k v; EXPIRE k 10; PERSIST k
-RENAMENX a b; UNLINK a b; FLUSHALL; PING; INFO; MONITOR
-get a --prefix --keys-only; del a --prefix; watch a --rev 7; endpoint health
-endpoint status; kv get -recurse a/; kv put k v; kv delete -recurse a/; members
-user get u; user grant-role u r; kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
-
-function toTranslationRow(line: string): readonly [typed: string, meant: string] {
-  const words = line.split(' ');
-  const translation = translate(words) ?? { words };
-  return [`${translation.caveat === undefined ? ' ' : '!'} ${line}`, formatReplLine(translation)];
-}
-
-const otherTools = `The REPL ('mokv repl') accepts other tools' commands that have an exact mokv
-equivalent, and shows the command it ran. Commands marked ! are destructive or
-behave differently, so mokv only suggests the equivalent. Outside the REPL, it
-always suggests the equivalent instead of running it.
-
-${block(foreignLines.map(toTranslationRow))}
-GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are mokv's own commands:
-a missing key is an error, RENAME replaces a key only with --overwrite, COPY
-preserves the TTL only with --keep-ttl, WATCH prints changes, and 'del a b'
-deletes two keys, not a range.
-
-mokv also suggests equivalents for flags such as -h HOST, -p PORT, -http-addr
-and -ca-file. --endpoints, --cacert, --cert, --key and -w work as in etcdctl.
-`;
-
-const bodies: Readonly<Record<TopicName, string>> = {
+const bodies = {
   connection,
   http,
   'exit-codes': exitCodes,
@@ -263,5 +231,4 @@ const bodies: Readonly<Record<TopicName, string>> = {
   output,
   consistency,
   acl,
-  'other-tools': otherTools,
 };

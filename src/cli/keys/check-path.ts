@@ -2,7 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { isAbsolutePath, looksLikeFullKey, pathTo, resolvePath } from '../../terminal/key-path.ts';
-import type { FolderContext } from './key-to-paste.ts';
+import { commandAtRoot, type FolderContext } from './key-to-paste.ts';
 
 /** Rejects an ambiguous path. `kind` is the noun used in the error message, such as "key". */
 export function checkPath(place: FolderContext, kind: string, path: string): void {
@@ -34,4 +34,20 @@ export function checkFolderIsKnown({ folder }: FolderContext): void {
       hint: "run 'cd' or 'cd ~/FOLDER' to set the current folder",
     },
   );
+}
+
+/**
+ * Rejects a command that reads key names from its input, unless the current folder is the root. It would be ambiguous
+ * whether those names are relative to the folder.
+ */
+export function rejectFullKeyInput(
+  place: FolderContext,
+  name: string,
+  hint = `run it at the root: ${commandAtRoot(place, `${name} FILE`)}`,
+): void {
+  checkFolderIsKnown(place);
+  const folder = place.folder?.prefix;
+  if (!folder) return;
+  const message = `keys in the ${name} input are absolute and may be outside the current folder ${quoted(folder)}`;
+  throw new MokvError('USAGE', message, { hint });
 }

@@ -16,6 +16,7 @@ import { ReportedExit } from '../exit-codes.ts';
 import { printData, write } from '../output/output.ts';
 import { withStatusLine } from '../output/progress.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
+import { replTraits } from '../traits.ts';
 import {
   endpointsOf,
   formatExports,
@@ -88,6 +89,7 @@ export const command = defineCommand({
       nodes: z.array(node),
     });
   },
+  traits: ({ repl }) => (repl ? replTraits : {}),
   action: dev,
 });
 

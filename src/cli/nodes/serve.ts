@@ -3,6 +3,7 @@ import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { flag } from '../arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
+import { replTraits } from '../traits.ts';
 import type { NodeFlags } from './child-node.ts';
 import { abandonThreadsAtExit } from './serve/abandon-threads.ts';
 import { logFileOf, reportFailure, reportStart, stopRequested } from './serve/attached.ts';
@@ -46,6 +47,7 @@ Under systemd, use Type=notify and NotifyAccess=all.`,
       .record(z.string(), z.object({ value, source: z.string() }))
       .describe('with --check-config: every setting and its source');
   },
+  traits: ({ repl, top }) => ({ isDaemon: !repl && !top, ...(repl && replTraits) }),
   action: serve,
 });
 

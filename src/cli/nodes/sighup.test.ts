@@ -1,19 +1,5 @@
 import { expect, it } from 'vitest';
-import { reloadsOnSighup, SighupHandler } from './sighup.ts';
-
-it('reloads on SIGHUP only for a node without a terminal UI', () => {
-  const lines = [
-    'serve',
-    '-o json serve --rpc-port 1',
-    'serve --repl',
-    'serve --top',
-    'dev',
-    'get serve',
-  ];
-  expect(lines.map((line) => reloadsOnSighup(line.split(' ')))).toEqual([
-    ...[true, true, false, false, false, false],
-  ]);
-});
+import { SighupHandler } from './sighup.ts';
 
 it('handles an early signal, and coalesces signals during a reload', async () => {
   const sighup = new SighupHandler();

@@ -1,15 +1,3 @@
-import { splitCommandLine } from '../arguments/argv.ts';
-
-/**
- * Whether SIGHUP reloads the configuration, as is conventional for daemons. For all other commands, including a node
- * with the REPL or dashboard, SIGHUP means that the terminal has closed, and the process exits.
- */
-export function reloadsOnSighup(argv: readonly string[]): boolean {
-  return (
-    splitCommandLine(argv).name === 'serve' && !argv.includes('--repl') && !argv.includes('--top')
-  );
-}
-
 /**
  * Reloads on SIGHUP, one reload at a time. Signals that arrive during a reload, or before the reload callback is
  * registered, are coalesced into a single pending reload.

@@ -101,11 +101,16 @@ function isComplete(word: string): boolean {
 }
 
 /** Returns the command's own flags, which are never translated even if another tool uses the same names. */
-async function ownFlags(context: CommandContext, argv: readonly string[]): Promise<string[]> {
+async function ownFlags(
+  context: CommandContext,
+  argv: readonly string[],
+): Promise<Map<string, boolean>> {
   const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
   const commands = commandPaths(await loadProgram(context, entries));
   const options = commands.flatMap(([, command]) => command.options);
   const isHost = hasRedisHostFlag(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
-  const help = isHost ? [] : ['-h'];
-  return [...help, ...options.flatMap(({ short = '', long = '' }) => [short, long])];
+  const own = new Map<string, boolean>(isHost ? [] : [['-h', false]]);
+  for (const { short = '', long = '', required } of options)
+    own.set(short, required).set(long, required);
+  return own;
 }

@@ -1,5 +1,6 @@
 import { defaultEndpoints } from '../../client/contexts/resolve-connection.ts';
-import { commandIndex, endOfFlags } from '../arguments/argv.ts';
+import { commandIndex } from '../arguments/argv.ts';
+import { endOfFlags } from '../arguments/split-words.ts';
 
 /** A command line with other tools' flags extracted and translated. */
 export interface TranslatedFlags {
@@ -50,18 +51,25 @@ const foreignFlags = new Map<string, ForeignFlag>([
   ],
 ]);
 
-/** Translates other tools' flags to mokv flags. `own` lists the mokv command's own flags, which are left unchanged. */
-export function translateFlags(argv: readonly string[], own: readonly string[]): TranslatedFlags {
+/**
+ * Translates other tools' flags to mokv flags. `own` maps the mokv command's own flags to whether they take a value.
+ * They and their values are left unchanged.
+ */
+export function translateFlags(
+  argv: readonly string[],
+  own: ReadonlyMap<string, boolean>,
+): TranslatedFlags {
   const rest = [...argv];
   const words: string[] = [];
   const given = new Map<string, readonly [flag: ForeignFlag, value: string]>();
   while (rest.length > 0 && rest[0] !== '--') {
     const word = rest.shift() ?? '';
     const [name = '', value] = word.split(/=(.*)/s);
-    const isOwn = own.includes(name) || isAmbiguous([word, ...rest], words);
+    const isOwn = own.has(name) || isAmbiguous([word, ...rest], words);
     const flag = isOwn ? undefined : foreignFlags.get(name);
     const text = value ?? (flag?.hasValue ? rest.shift() : '');
-    if (flag === undefined || text === undefined) words.push(word);
+    if (flag === undefined || text === undefined)
+      words.push(word, ...rest.splice(0, Number(own.get(word) ?? 0)));
     else given.set(name, [flag, text]);
   }
   const givenFor = (names: readonly string[]) =>

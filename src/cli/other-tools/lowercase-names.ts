@@ -1,10 +1,5 @@
 import { commandIndex } from '../arguments/argv.ts';
-import {
-  type CommandContext,
-  type Declaration,
-  findCommand,
-  type GroupDeclaration,
-} from '../command-context.ts';
+import { type CommandContext, findCommand } from '../command-context.ts';
 import { findTopic } from '../help-topics.ts';
 
 /** Lowercases command and subcommand names, leaving keys and values unchanged. */
@@ -27,17 +22,16 @@ async function nameCount(
   if (first === 'help') return 1 + (findTopic(rest[0]) ? 1 : await nameCount(context, rest));
   const entry = findCommand(context, first);
   if (entry === undefined) return 0;
-  const paths = subcommandsOf((await entry.load()).command);
-  const named = paths.filter((path) => path.every((name, index) => name === rest[index]));
-  return 1 + Math.max(0, ...named.map(({ length }) => length));
-}
-
-/** Returns all subcommand paths, such as `keys list` for `gossip`. */
-export function subcommandsOf(command: Declaration | GroupDeclaration): string[][] {
-  if (!('subcommands' in command)) return [];
-  return Object.entries(command.subcommands).flatMap(([name, one]) => [
-    [name],
-    ...('alias' in one ? [[one.alias]] : []),
-    ...subcommandsOf(one).map((path) => [name, ...path]),
-  ]);
+  let { command } = await entry.load();
+  let count = 1;
+  for (const word of rest) {
+    const subcommands = 'subcommands' in command ? Object.entries(command.subcommands) : [];
+    const found = subcommands.find(
+      ([name, one]) => name === word || ('alias' in one && one.alias === word),
+    );
+    if (found === undefined) break;
+    command = found[1];
+    count += 1;
+  }
+  return count;
 }

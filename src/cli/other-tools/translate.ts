@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { withFlags } from '../arguments/argv.ts';
-import { partitionArguments } from '../arguments/partition-arguments.ts';
+import { flagLength, withFlags } from '../arguments/argv.ts';
+import { endOfFlags, isFlag } from '../arguments/split-words.ts';
 import { consulCommands } from './consul.ts';
 import { etcdctlCommands } from './etcdctl.ts';
 import type { ForeignCommand, Translation } from './foreign-command.ts';
@@ -48,7 +48,7 @@ export function translate(words: readonly string[]): Translation | undefined {
   const found = findForeign(words);
   if (found === undefined) return undefined;
   const { name, foreign, rest } = found;
-  const { operands, flags, others } = partitionArguments(rest, foreign.flags ?? []);
+  const { operands, flags, others } = splitForeignWords(rest, foreign.flags ?? []);
   if (foreign.usage !== undefined) checkCount(name, foreign.usage, operands.length);
   const translation = foreign.translate(operands, flags);
   if (translation === undefined) return undefined;
@@ -58,6 +58,36 @@ export function translate(words: readonly string[]): Translation | undefined {
     words: withFlags(translation.words, others),
     ...(operations === undefined ? {} : { operations }),
   };
+}
+
+/**
+ * Splits the arguments of another tool's command. Commander cannot, because it has no long flags with a single dash.
+ * `others` holds the flags that are not in `names`, and the words after an unknown flag, which may be its value.
+ */
+function splitForeignWords(words: readonly string[], names: readonly string[]) {
+  const end = endOfFlags(words);
+  const rest = words.slice(0, end);
+  const operands: string[] = [];
+  const others: string[] = [];
+  const flags = new Map<string, string>();
+  let plainWords = operands;
+  while (rest.length > 0) {
+    const word = rest.shift() ?? '';
+    const [name = '', value] = word.split(/=(.*)/s);
+    if (names.includes(`${name}=`)) flags.set(name, value ?? takeValue(rest));
+    else if (names.includes(word)) flags.set(word, '');
+    else if (!isFlag(word)) plainWords.push(word);
+    else {
+      const length = flagLength(word);
+      others.push(word, ...rest.splice(0, (length ?? 1) - 1));
+      if (length === undefined) plainWords = others;
+    }
+  }
+  return { operands: [...operands, ...words.slice(end + 1)], flags, others };
+}
+
+function takeValue(rest: string[]): string {
+  return isFlag(rest[0] ?? '') ? '' : (rest.shift() ?? '');
 }
 
 /** Splits a usage string into its operands. */

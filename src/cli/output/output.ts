@@ -95,10 +95,6 @@ export function isJson(format: OutputFormat | undefined): boolean {
   return format === 'json' || format === 'ndjson';
 }
 
-export function isOutputFormat(text: string): text is OutputFormat {
-  return outputFormats.some((format) => format === text);
-}
-
 /** The output formats supported by list commands. */
 export const listFormats = ['plain', 'table', 'json', 'ndjson', 'name'] as const;
 

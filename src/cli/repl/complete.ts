@@ -1,9 +1,10 @@
 import { within } from '../../shared/async/within.ts';
 import type { LineCompletion } from '../../terminal/command-shell.ts';
 import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
+import { valueArgument } from '../arguments/read-input.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
-import { completeWords } from '../completion/complete-words.ts';
-import { subcommandsOf, withLowerCaseNames } from '../other-tools/lowercase-names.ts';
+import { completeWords, positionAfter } from '../completion/complete-words.ts';
+import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { findForeign, foreignCommands, parseOperands } from '../other-tools/translate.ts';
 import { filesStartingWith } from './complete-files.ts';
 import { dotCommandNames } from './dot-commands.ts';
@@ -85,17 +86,15 @@ async function namesAfter(
   context: CommandContext,
   words: readonly string[],
 ): Promise<readonly string[] | undefined> {
-  const [first, ...rest] = words;
+  const [first] = words;
   if (first === undefined) {
     const commands = visibleCommands(context).map(({ name }) => name);
     return [...commands, ...transactionKeywords, 'help', 'clear', 'quit'];
   }
   const entry = findCommand(context, first);
   if (entry === undefined) return foreignNamesAfter(words).length > 0 ? [] : undefined;
-  const below = subcommandsOf((await entry.load()).command).filter(
-    (path) => path.slice(0, -1).join(' ') === rest.join(' '),
-  );
-  return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;
+  const below = (await positionAfter(context, words)).command?.commands ?? [];
+  return below.length > 0 ? below.flatMap((one) => [one.name(), ...one.aliases()]) : undefined;
 }
 
 /**
@@ -125,10 +124,14 @@ async function commandCandidates(
   const { candidates, next } = await completeWords(context, words);
   const current = words.at(-1) ?? '';
   if (next === 'files') return filesStartingWith(current);
-  const isValue = findCommand(context, words[0] ?? '')?.name === 'set' && words.length > 2;
-  if (!isValue || !current.startsWith('@') || words.includes('--'))
+  if (!current.startsWith('@') || !(await isAtValue(context, words.slice(0, -1))))
     return candidates.map(({ word }) => word);
   return (await filesStartingWith(current.slice(1))).map((path) => `@${path}`);
+}
+
+async function isAtValue(context: CommandContext, before: readonly string[]): Promise<boolean> {
+  const { command, argumentCount, isLiteral } = await positionAfter(context, before);
+  return !isLiteral && command?.registeredArguments[argumentCount] === valueArgument;
 }
 
 /** Returns the next word of a setting's name, or its possible values once the name is complete. */

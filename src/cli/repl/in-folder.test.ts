@@ -3,7 +3,9 @@ import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { placeholderOf } from '../arguments/flags.ts';
 import type { Declaration, GroupDeclaration } from '../command-context.ts';
 import { commandTable } from '../command-table.ts';
+import { parseCommand } from '../parse-command.ts';
 import { run } from '../run.ts';
+import { inFolder } from './in-folder.ts';
 
 type AnyDeclaration = Declaration | GroupDeclaration;
 
@@ -34,11 +36,14 @@ async function receivedBy(line: string, prefix = 'app/') {
   }));
   const context = commandContext(line.split(' '));
   const folder = { prefix, previous: '', isTyped: true, change: () => undefined };
-  const exit = await run({ ...context, commands, folder });
+  const exit = await run(
+    { ...context, folder },
+    inFolder(await parseCommand({ ...context, commands })),
+  );
   return { exit, stderr: context.stderr.text, ...received };
 }
 
-const offered = commandTable.filter(({ name, ownsTerminal }) => !ownsTerminal || name === 'edit');
+const offered = commandTable.filter(({ terminal }) => terminal !== 'exclusive');
 const leaves = (
   await Promise.all(offered.map(async ({ name, load }) => leavesOf(name, (await load()).command)))
 ).flat();

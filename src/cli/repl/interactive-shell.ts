@@ -105,9 +105,11 @@ export class InteractiveShell {
     const redraws = output.listeners('resize') as (() => void)[];
     output.removeAllListeners('resize').write(bracketedPaste.off);
     this.#input.stopReading();
+    const lentAt = performance.now();
     try {
       return await work();
     } finally {
+      session.userWaitMs += performance.now() - lentAt;
       if (!session.isExiting) {
         this.#input.resumeReading();
         output.write(bracketedPaste.on);
@@ -240,9 +242,7 @@ export class InteractiveShell {
     const { failure } = this.#monitor;
     if (now.type === 'lost' && before.type === 'unknown' && failure !== undefined) {
       const { environment } = this.#options.session.context;
-      this.#editor.printAbove(
-        errorReport(failure, environment, { kind: 'client', json: false }).text,
-      );
+      this.#editor.printAbove(errorReport(failure, environment).text);
     }
     this.#editor.changePrompt(this.#promptText());
   }

@@ -124,12 +124,10 @@ function keyOf(session: Session, words: readonly string[]): string | undefined {
   // Run sequentially when keys are relative, because two different paths can resolve to the same key.
   if (session.hasPaths) return undefined;
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
-  const [first = '', key, ...rest] = words;
-  const name = findCommand(session.options.context, first.toLowerCase())?.name;
+  const [first = '', key] = words;
+  const entry = findCommand(session.options.context, first.toLowerCase());
   const isSimple = words.every((word) => !word.startsWith('-')) && !hasShellCharacter(key ?? '');
-  const isSingleKey =
-    (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
-  return isSimple && isSingleKey ? key : undefined;
+  return isSimple && entry?.singleKeyArguments === words.length - 1 ? key : undefined;
 }
 
 /** Runs commands in sequence until one fails or `signal` is aborted, and returns the exit code. */

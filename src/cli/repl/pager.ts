@@ -2,18 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
 import { runChild } from '../../supervisor/process/run-child.ts';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
-import { requestedFormats } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-
-const pagedCommands = 'get list ls tree history ttl diff export events schema help'.split(' ');
-
-/** Whether a command's output should be paged: it is text, may be long, and is not an endless stream. */
-export function isPaged(name: string, { argv, environment }: CommandContext): boolean {
-  const follows = name === 'events' && argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
-  return (
-    pagedCommands.includes(name) && !follows && !requestedFormats(argv, environment).includes('raw')
-  );
-}
 
 /** Whether the text fits in the window with one row left for the prompt. */
 export function fitsWindow(text: Buffer, { rows, columns }: OutputStream): boolean {

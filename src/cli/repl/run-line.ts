@@ -12,6 +12,7 @@ import { splitTyped } from '../../terminal/shell-words.ts';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { expandTabs } from '../../terminal/terminal-text.ts';
 import { withClient } from '../arguments/connection-options.ts';
+import { hasFlag, type Words } from '../arguments/split-words.ts';
 import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, CommandEntry, OutputStream } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
@@ -39,7 +40,7 @@ class DashboardSession extends Session {
   override requestExit(): void {}
 
   override supports(entry: CommandEntry): boolean {
-    return entry.name !== 'top' && super.supports(entry);
+    return entry.terminal !== 'dashboard' && super.supports(entry);
   }
 
   override async useContext(): Promise<void> {
@@ -49,8 +50,8 @@ class DashboardSession extends Session {
   }
 }
 
-function rejectExec(words: readonly string[]): void {
-  if (!words.some((word) => /^--exec(=|$)/.test(word))) return;
+function rejectExec(words: Words): void {
+  if (!hasFlag(words, '--exec')) return;
   throw new MokvError('USAGE', '--exec requires its own terminal');
 }
 
@@ -178,10 +179,13 @@ class ConsoleShell implements CommandShell {
     return this.#terminal?.readOnlyHint === undefined ? 'off' : 'on';
   }
 
-  #lend(work: () => Promise<number>): Promise<number> {
+  async #lend(work: () => Promise<number>): Promise<number> {
+    const lentAt = performance.now();
     this.#editing = this.#terminal?.lend?.(work);
-    if (this.#editing !== undefined) return this.#editing;
-    throw new MokvError('USAGE', 'the editor requires its own terminal');
+    if (!this.#editing) throw new MokvError('USAGE', 'the editor requires its own terminal');
+    const exit = await this.#editing;
+    this.#session.userWaitMs += performance.now() - lentAt;
+    return exit;
   }
 }
 

@@ -5,18 +5,24 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { endOfFlags, requestedFormats } from '../arguments/argv.ts';
+import { withoutRepeat } from '../../terminal/shell-words.ts';
+import { commandIndex } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
-import type { CommandContext, CommandEntry, CurrentFolder } from '../command-context.ts';
+import {
+  type CommandContext,
+  type CommandEntry,
+  type CurrentFolder,
+  findCommand,
+  type ParsedCommand,
+} from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { ShellOutput } from './command-output.ts';
-import { isCd, withFolderCommands } from './folder-commands.ts';
 import { noInput } from './no-input.ts';
 import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
 import { Transactions } from './transaction.ts';
 
-/** Operations on the REPL's terminal. Both return the exit code of `work`. */
+/** Operations on the REPL's terminal. Both return the exit code of `work`, and add to `userWaitMs`. */
 interface SessionTerminal {
   /** Hands the keyboard and screen over to the programs that `work` runs. */
   lend(work: () => Promise<number>): Promise<number>;
@@ -43,7 +49,7 @@ interface SessionOptions {
   /** Overrides the default hint (`.readonly off`) on how to enable writes. */
   readonly readOnlyHint?: () => string | undefined;
   /** Throws if the command is not supported in this session. */
-  checkCommand?(words: readonly string[]): void;
+  checkCommand?(parsed: ParsedCommand): void;
   saveSettings?(): Promise<void>;
   clearScreen?(): void;
 }
@@ -134,9 +140,15 @@ export class Session {
     return this.options.terminal !== undefined && this.#scriptDepth === 0;
   }
 
-  /** All commands, including those that are unavailable in this session. */
+  /**
+   * All commands, including those that are unavailable in this session. A folder command takes precedence over an alias
+   * only in interactive mode, so that `ls` remains `list` in scripts.
+   */
   get commands(): readonly CommandEntry[] {
-    return withFolderCommands(this.options.context.commands, this.#isTyped);
+    const { context } = this.options;
+    const commands = context.commands.filter((entry) => !context.folderCommands.includes(entry));
+    const isOffered = ({ name }: CommandEntry) => this.#isTyped || !findCommand({ commands }, name);
+    return [...context.folderCommands.filter(isOffered), ...commands];
   }
 
   /** Whether the REPL has been asked to exit. */
@@ -146,10 +158,10 @@ export class Session {
 
   /** The context for one command. */
   get context(): CommandContext {
-    return this.contextFor([]);
+    return this.contextFor();
   }
 
-  contextFor(words: readonly string[]): CommandContext {
+  contextFor(parsed?: ParsedCommand): CommandContext {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
       ...this.#environment,
@@ -161,7 +173,6 @@ export class Session {
       ...(completeKeys === 'on' ? {} : { completeKeys }),
     };
     const { context } = this.options;
-    const isRaw = requestedFormats(words.slice(0, endOfFlags(words)), environment).includes('raw');
     return {
       ...context,
       argv: [],
@@ -172,7 +183,7 @@ export class Session {
       ...(this.output.pipe && {
         stdin: noInput('cannot read stdin in a command whose output is piped'),
       }),
-      ...this.output.forCommand(isRaw),
+      ...this.output.forCommand(parsed?.isRaw ?? environment.output === 'raw'),
       signal: this.signal,
       clients: this.#clients,
     };
@@ -185,8 +196,8 @@ export class Session {
       : undefined;
   }
 
-  supports({ name, ownsTerminal }: CommandEntry): boolean {
-    return !ownsTerminal || (name === 'edit' && this.terminal !== undefined);
+  supports({ terminal }: CommandEntry): boolean {
+    return terminal === 'editor' ? this.terminal !== undefined : terminal !== 'exclusive';
   }
 
   rejectIfReadOnly(name: string): void {
@@ -223,4 +234,9 @@ export class Session {
     this.output.closeFile();
     await this.#clients.close();
   }
+}
+
+function isCd(typed: readonly string[]): boolean {
+  const words = withoutRepeat(typed);
+  return words[commandIndex(words)]?.toLowerCase() === 'cd';
 }

@@ -3,15 +3,15 @@ import { namesByGroup } from '../help/global-help.ts';
 import { type Row, wrappedColumns } from '../help/layout.ts';
 import { topicNames } from '../help-topics.ts';
 import { dotCommandNames } from './dot-commands.ts';
-import { folderCommandNames, isFolderCommand } from './folder-commands.ts';
 
 /** Summarizes all REPL features on one 80x24 screen. */
 export function shellHelp(context: CommandContext): string {
+  const { folderCommands } = context;
   const rows: readonly Row[] = [
-    ...namesByGroup(visibleCommands(context).filter((entry) => !isFolderCommand(entry))),
+    ...namesByGroup(visibleCommands(context).filter((entry) => !folderCommands.includes(entry))),
     [
       'Folders',
-      `${folderCommandNames.join(' ')}; keys are relative: a, ../a, or ~/a from the root`,
+      `${folderCommands.map(({ name }) => name).join(' ')}; keys are relative: a, ../a, or ~/a from the root`,
     ],
     ['Shell', dotCommandNames.map((name) => `.${name}`).join(' ')],
     ['Transaction', 'multi, then set, get, delete and ttl, then exec or discard'],

@@ -3,10 +3,11 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
 import { splitCommandLine } from '../arguments/argv.ts';
-import { partitionArguments } from '../arguments/partition-arguments.ts';
-import { type CommandContext, findCommand, mayMutate } from '../command-context.ts';
+import { valuesOf } from '../arguments/split-words.ts';
+import type { CommandContext, ParsedCommand } from '../command-context.ts';
 import { withLowerCaseNames } from '../other-tools/lowercase-names.ts';
 import { translate } from '../other-tools/translate.ts';
+import { parseCommand } from '../parse-command.ts';
 
 /**
  * Where a command came from. Scripts are checked less strictly, because they may rely on unquoted values such as `&&`
@@ -58,8 +59,9 @@ async function findSyntax(
   words: readonly string[],
   source: Source,
 ): Promise<string | undefined> {
-  const { names, values, isVariadic } = await classifyArguments(context, words);
-  const isWrite = mayMutate(context, words);
+  const parsed = await parseCommand({ ...context, argv: words });
+  const { names, values, isVariadic } = classifyArguments(parsed);
+  const isWrite = parsed.traits.changesData;
   const joining = isVariadic ? findCommandSeparator(names) : undefined;
   if (source === 'typed') {
     const embedded = isWrite ? names.find((name) => /[|<>]/.test(name)) : undefined;
@@ -99,30 +101,21 @@ interface ClassifiedArguments {
   readonly isVariadic: boolean;
 }
 
-async function classifyArguments(
-  context: CommandContext,
-  [name = '', ...rest]: readonly string[],
-): Promise<ClassifiedArguments> {
-  let command = (await findCommand(context, name)?.load())?.command;
-  while (command !== undefined && 'subcommands' in command) {
-    const next = Object.entries(command.subcommands).find(([word]) => word === rest[0]);
-    if (next !== undefined) rest.shift();
-    command = next?.[1];
-  }
-  const { arguments: declared = [], flags: options = [] } = command ?? {};
-  const flagNames = options.flatMap(({ short, long, required }) =>
-    [short, long].flatMap((flag) => (flag === undefined ? [] : `${flag}${required ? '=' : ''}`)),
-  );
-  const { operands, flags, others } = partitionArguments(rest, flagNames);
+function classifyArguments(parsed: ParsedCommand): ClassifiedArguments {
+  const { declaration, operands, flags, unknown } = parsed;
+  const { arguments: declared = [], flags: own = [] } = declaration ?? {};
+  const flagValues = (isOwn: boolean): string[] =>
+    flags.flatMap(({ option, value = [] }) => (own.includes(option) === isOwn ? value : []));
   const variadic = declared.find((argument) => argument.variadic);
   const isValue = (index: number): boolean => isFreeText(declared[index] ?? variadic);
   return {
     names: [
-      ...['--prefix', '--match'].flatMap((flag) => flags.get(flag) ?? []),
+      ...valuesOf(parsed, '--prefix', '--match'),
       ...operands.filter((_, index) => !isValue(index)),
-      ...others.filter((word) => !word.startsWith('-') || hasShellCharacter(word)),
+      ...flagValues(false),
+      ...unknown.filter((word) => !word.startsWith('-') || hasShellCharacter(word)),
     ],
-    values: [...operands.filter((_, index) => isValue(index)), ...flags.values()],
+    values: [...operands.filter((_, index) => isValue(index)), ...flagValues(true)],
     isVariadic: variadic !== undefined,
   };
 }

@@ -1,18 +1,16 @@
-import type { AnyOperation, OperationResult } from '../../client/kv-api.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import type { OperationResult } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
 import { limits as sharedLimits } from '../../shared/keys/size-limits.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import { parseTtl } from '../arguments/flags.ts';
-import { partitionArguments } from '../arguments/partition-arguments.ts';
-import { readValue } from '../arguments/read-input.ts';
-import { parseIncrement } from '../arguments/write-options.ts';
-import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
+import { isFlag } from '../arguments/split-words.ts';
+import { type CommandContext, type ParsedCommand, withOptions } from '../command-context.ts';
 import { formatResultLine, toResultRecord } from '../output/operation-output.ts';
 import { formatStderrMessage, printJson, write } from '../output/output.ts';
 import { printValue } from '../output/value-output.ts';
+import type { KeyOperation } from '../traits.ts';
 import { resolveKeys } from './in-folder.ts';
 
 const limits = {
@@ -55,15 +53,15 @@ export class Transactions {
    * Handles `multi`, `exec`, `discard` and the commands between them.
    * @returns whether the command was handled.
    */
-  async handle(context: CommandContext, words: readonly string[]): Promise<boolean> {
-    const keyword = parseKeyword(words);
+  async handle(context: CommandContext, parsed: ParsedCommand): Promise<boolean> {
+    const keyword = parseKeyword(parsed.words);
     const operations = this.#operations;
     if (operations === undefined) {
       if (keyword === undefined) return false;
       if (keyword !== 'multi') throw notInTransaction(keyword);
       this.#operations = [];
       this.#hasFailure = false;
-    } else if (keyword === undefined || keyword === 'multi') await this.run(context, [words]);
+    } else if (keyword === undefined || keyword === 'multi') await this.run(context, [parsed]);
     else {
       this.#operations = undefined;
       if (keyword === 'exec' && this.#hasFailure) throw discardedError();
@@ -76,10 +74,10 @@ export class Transactions {
    * Adds all of the commands to the open transaction, or none on error. If no transaction is open, runs them as their
    * own transaction.
    */
-  async run(context: CommandContext, commands: readonly (readonly string[])[]): Promise<void> {
+  async run(context: CommandContext, commands: readonly ParsedCommand[]): Promise<void> {
     const operations = [...(this.#operations ?? [])];
-    for (const words of commands)
-      operations.push(...(await resolveKeys(context, await parseOperations(context, words))));
+    for (const parsed of commands)
+      operations.push(...(await resolveKeys(context, await operationsOf(context, parsed))));
     if (operations.length > sharedLimits.txnListMax) {
       const message = `a transaction can have at most ${sharedLimits.txnListMax} operations`;
       throw new MokvError('USAGE', message, {
@@ -108,58 +106,22 @@ function discardedError(): MokvError {
   return new MokvError('USAGE', 'transaction discarded because one of its commands was rejected');
 }
 
-type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
-
-const flagsByCommand: Readonly<Record<string, readonly string[]>> = {
-  set: ['--ttl=', '--keep-ttl'],
-  ttl: ['--set=', '--clear'],
-};
-
-async function parseOperations(
+async function operationsOf(
   context: CommandContext,
-  words: readonly string[],
-): Promise<readonly KeyOperation[]> {
-  const [first = '', ...rest] = words;
-  const name = findCommand(context, first)?.name ?? '';
-  const { operands, flags, others } = partitionArguments(rest, flagsByCommand[name] ?? []);
-  const [key = '', argument] = operands;
-  if (others.length > 0 || flags.size > 1) throw unsupportedOperationError(words);
-  if ((name === 'get' || name === 'delete') && operands.length > 0) {
-    return operands.map((one) => ({ type: name, key: checkKey(one) }));
-  }
-  if (name === 'incr' && operands.length <= 2)
-    return [{ type: 'increment', key: checkKey(key), by: parseIncrement(argument) }];
-  const ttlMs = parseOptionalTtl(flags.get('--ttl') ?? flags.get('--set'));
-  if (name === 'ttl' && operands.length === 1 && flags.size === 1) {
-    return [{ type: 'touch', key: checkKey(key), ttlMs: ttlMs ?? 0 }];
-  }
-  const isLiteral = rest.includes('--');
-  if (name !== 'set' || !hasValue(operands, isLiteral)) throw unsupportedOperationError(words);
-  const value = await readValue(context, { argument, isLiteral, isBase64: false });
-  return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
-}
-
-/**
- * Whether the operands are a key and an inline value. `-` (read from stdin) is not supported, because all REPL commands
- * share one stdin.
- */
-function hasValue(operands: readonly string[], isLiteral: boolean): boolean {
-  return operands.length === 2 && (operands[1] !== '-' || isLiteral);
-}
-
-function parseOptionalTtl(text: string | undefined): number | undefined {
-  try {
-    return text === undefined ? undefined : parseTtl(text);
-  } catch (error) {
-    throw invalidTtlError(text ?? '', error);
-  }
-}
-
-function invalidTtlError(text: string, cause: unknown): MokvError {
-  return new MokvError('USAGE', `invalid TTL ${quoted(text)}`, {
-    hint: messageOf(cause),
-    cause,
-  });
+  parsed: ParsedCommand,
+): Promise<KeyOperation[]> {
+  const { traits, flags, operands, literals = [], unknown } = parsed;
+  const { transaction } = traits;
+  const names = new Set(flags.map(({ option }) => option.long ?? ''));
+  const isSupported =
+    names.size <= 1 && [...names].every((name) => transaction?.flags?.includes(name));
+  if (!transaction || !isSupported || unknown.some(isFlag))
+    throw unsupportedOperationError(parsed.words);
+  // Commander takes a negative number for an unknown flag if the command has -0, which a transaction does not support.
+  const all = operands.toSpliced(operands.length - literals.length, 0, ...unknown);
+  const operations = await transaction.operations({ ...parsed, operands: all }, context);
+  if (operations.length === 0) throw unsupportedOperationError(parsed.words);
+  return operations.map((one) => ({ ...one, key: checkKey(one.key) }));
 }
 
 function unsupportedOperationError(words: readonly string[]): MokvError {

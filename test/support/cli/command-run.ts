@@ -1,10 +1,10 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { expect } from 'vitest';
-import { splitCommandLine, wantsJson } from '../../../src/cli/arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../../../src/cli/command-context.ts';
-import { findSchema } from '../../../src/cli/command-line/schema.ts';
-import { commandTable } from '../../../src/cli/command-table.ts';
+import { commandTable, folderCommandTable } from '../../../src/cli/command-table.ts';
 import { type Environment, variableNames } from '../../../src/cli/environment.ts';
+import { schemaParts } from '../../../src/cli/output/schema-parts.ts';
+import { parseCommand } from '../../../src/cli/parse-command.ts';
 import { run } from '../../../src/cli/run.ts';
 
 export interface CommandRun {
@@ -38,7 +38,7 @@ export async function runCommand(
   const { stdout, stderr, ...context } = commandContext(argv, options);
   options.started?.({ stderr });
   const exit = await run({ ...context, stdout, stderr });
-  await checkAgainstSchema(context, stdout.text);
+  await checkAgainstSchema({ ...context, stdout, stderr }, stdout.text);
   return { exit, stdout: stdout.text, stderr: stderr.text };
 }
 
@@ -47,6 +47,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
   return {
     argv,
     commands: commandTable,
+    folderCommands: folderCommandTable,
     environment: { ...emptyEnvironment, ...options.environment },
     stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options.typed),
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),
@@ -61,16 +62,14 @@ const emptyEnvironment = {
 } as Environment;
 
 /** JSON on stdout is a contract: each document must match `mokv schema`, with no extra fields. */
-async function checkAgainstSchema(
-  context: Pick<CommandContext, 'argv' | 'commands' | 'environment'>,
-  stdout: string,
-): Promise<void> {
-  const { argv, environment } = context;
-  if (stdout === '' || !wantsJson(argv, environment)) return;
-  const { name = '', rest } = splitCommandLine(argv);
-  const named = await findSchema(context, [name, ...rest]);
-  if (named === undefined) throw new Error(`${argv.join(' ')} prints JSON and has no schema`);
-  const { json, ndjson = json } = named.schema;
+async function checkAgainstSchema(context: CommandContext, stdout: string): Promise<void> {
+  const { argv } = context;
+  if (stdout === '') return;
+  const { isJson, declaration } = await parseCommand(context);
+  if (!isJson) return;
+  const declared = declaration?.schema?.(schemaParts);
+  if (declared === undefined) throw new Error(`${argv.join(' ')} prints JSON and has no schema`);
+  const { json, ndjson = json } = 'json' in declared ? declared : { json: declared };
   const schema = isNdjson(argv) ? ndjson : json;
   for (const line of Buffer.from(stdout, 'latin1').toString().trimEnd().split('\n')) {
     expect(schema.parse(JSON.parse(line)), argv.join(' ')).toEqual(JSON.parse(line));

@@ -1,6 +1,6 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PassThrough, type Writable } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Command, Option } from 'commander';
@@ -14,6 +14,7 @@ interface Modules {
   'cli/environment': typeof import('../../../src/cli/environment.ts');
   'cli/exit-codes': typeof import('../../../src/cli/exit-codes.ts');
   'cli/program': typeof import('../../../src/cli/program.ts');
+  'cli/run': typeof import('../../../src/cli/run.ts');
   'node/config/config-keys': typeof import('../../../src/node/config/config-keys.ts');
   'node/server/gateway/routes': typeof import('../../../src/node/server/gateway/routes.ts');
   'shared/errors': typeof import('../../../src/shared/errors.ts');
@@ -38,22 +39,32 @@ export async function declaredLists(checkout: string): Promise<Record<string, Fa
   };
 }
 
-/** Loads a checkout's CLI in-process. Spawning a process per schema would take a minute. */
-async function programOf(checkout: string, stdout: Writable, only?: string): Promise<Command> {
-  const { commandTable } = await load(checkout, 'cli/command-table');
+/** Runs a checkout's CLI in-process and returns its output. Spawning a process per schema would take a minute. */
+async function outputOf(checkout: string, argv: readonly string[]): Promise<string> {
+  const { commandTable: commands } = await load(checkout, 'cli/command-table');
   const { readEnvironment } = await load(checkout, 'cli/environment');
-  const { loadProgram } = await load(checkout, 'cli/program');
-  const { stdin, stderr } = process;
+  const { run } = await load(checkout, 'cli/run');
+  const stdout = new PassThrough();
+  const printed = text(stdout);
+  const streams = { stdin: process.stdin, stdout, stderr: process.stderr };
   const { signal } = new AbortController();
-  const context = { argv: [], commands: commandTable, stdin, stdout, stderr, signal };
-  const entries = commandTable.filter(({ name }) => name === (only ?? name));
-  return loadProgram({ ...context, environment: readEnvironment() }, entries);
+  await run({
+    ...streams,
+    argv,
+    commands,
+    folderCommands: [],
+    environment: readEnvironment(),
+    signal,
+  });
+  stdout.end();
+  return printed;
 }
 
 /** Lists each command's aliases, accepted argument counts, flags and flag choices. */
 async function commands(checkout: string): Promise<Fact[]> {
   const { commandTable } = await load(checkout, 'cli/command-table');
-  const program = await programOf(checkout, new PassThrough());
+  const { loadProgram } = await load(checkout, 'cli/program');
+  const program = await loadProgram({ stdout: new PassThrough() }, commandTable);
   return [
     ...commandTable.flatMap(({ name, aliases = [] }) =>
       aliases.map((alias): Fact => [name, `alias=${alias}`]),
@@ -133,14 +144,7 @@ interface JsonSchema {
 
 /** Lists the `mokv schema` output, with one subject per JSON object. */
 async function schemas(checkout: string): Promise<Fact[]> {
-  const print = async (...words: string[]): Promise<string> => {
-    const stdout = new PassThrough();
-    const printed = text(stdout);
-    const program = await programOf(checkout, stdout, 'schema');
-    await program.parseAsync(['schema', ...words], { from: 'user' });
-    stdout.end();
-    return printed;
-  };
+  const print = (...words: string[]): Promise<string> => outputOf(checkout, ['schema', ...words]);
   const facts: Fact[] = [];
   for (const path of (await print()).trimEnd().split('\n')) {
     for (const flags of [[], ['--lines']]) {

@@ -54,6 +54,7 @@ function changeCommand(operation: Operation, sentence: string): Declaration {
     arguments: [argument('<key>', 'Base64-encoded key of 16, 24 or 32 bytes, or - for stdin')],
     timeout: '20s',
     schema: keysSchema,
+    traits: { keyArgument: 'none' },
     action: async (run: Run, key: string) => changeKey(run, operation, await readKey(run, key)),
   });
 }

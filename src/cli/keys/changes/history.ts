@@ -59,6 +59,7 @@ changes to the store, plus any versions retained by 'mokv retention' rules.`,
     changeSchema.extend({
       previous: z.object(valueShape).optional().describe('previous value (with --diff)'),
     }),
+  traits: { isPaged: true, keyArgument: 'optional' },
   action: history,
 });
 

@@ -51,6 +51,7 @@ export const command = defineCommand({
       unchanged: z.number(),
     });
   },
+  traits: { isPaged: true },
   action: diff,
 });
 

@@ -65,6 +65,7 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
   connection: 'transfer',
   // One JSON document per key.
   schema: ({ exportedKeySchema }) => exportedKeySchema,
+  traits: { isPaged: true },
   action: exportKeys,
 });
 

@@ -14,6 +14,7 @@ import { noteFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
+import { rejectFullKeyInput } from '../check-path.ts';
 import { keyToPaste } from '../key-to-paste.ts';
 
 const flags = [
@@ -47,6 +48,11 @@ non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause exi
       rev: revisionSchema,
       dry_run: z.literal(true).optional().describe('nothing was written'),
     }),
+  checkPaths: (run) => {
+    const hint =
+      "add '--prefix .' to import the keys into this folder, or '--prefix ~' to keep their names";
+    if (run.options.prefix === undefined) rejectFullKeyInput(run, 'import', hint);
+  },
   action: importKeys,
 });
 

@@ -12,6 +12,7 @@ import {
   findFolder,
   folderArgument,
   folderNotFound,
+  quotingHint,
   resolveTarget,
   type Target,
 } from './find-folder.ts';
@@ -28,6 +29,7 @@ full key a. A key that starts with / is always a full key.`,
   arguments: [folderArgument],
   flags: cdFlags,
   formats: [],
+  traits: { excessHint: quotingHint('cd') },
   action: async (run, path: string | undefined) =>
     run.folder?.change(await resolveDestination(run, path ?? '~')),
 });

@@ -6,10 +6,12 @@ import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { argument } from '../../arguments/flags.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { printWarning } from '../../output/output.ts';
+import type { Traits } from '../../traits.ts';
 import { checkPath } from '../check-path.ts';
 import { type FolderContext, keyToPaste } from '../key-to-paste.ts';
 import { slashHint } from '../slash-hint.ts';
@@ -18,6 +20,14 @@ export const folderArgument = argument(
   '[folder]',
   'folder name, .. for the parent, or ~/name from the root',
 );
+
+/** Suggests quoting a folder name that the REPL has split at its spaces. */
+export function quotingHint(name: string): NonNullable<Traits['excessHint']> {
+  return ({ operands, flags }) => {
+    const kept = flags.flatMap(({ option }) => option.short?.match(/^-[fl]$/) ?? []);
+    return `put a name with spaces in quotes: ${[name, ...kept, shellWord(operands.join(' '))].join(' ')}`;
+  };
+}
 
 /** The argument of `cd`, `ls` or `tree`. */
 export interface Target {

@@ -9,10 +9,9 @@ import { quoteWord } from '../../../terminal/shell-words.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
 import { widthOf } from '../../../terminal/terminal-text.ts';
 import { treePrefix } from '../../../trees/tree-prefix.ts';
-import { endOfFlags } from '../../arguments/argv.ts';
 import { consistencyFlags, withReadClient } from '../../arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
-import { type Declaration, defineCommand, type Run, withOptions } from '../../command-context.ts';
+import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
 import { emptySelectionError, type Selection } from '../key-selection.ts';
@@ -22,7 +21,7 @@ import { command as list } from '../read/list.ts';
 import { afterFlag, type ListedEntry, listEntries, reverseFlag } from '../read/list-entries.ts';
 import { isHumanOutput, recordFlags } from '../record-printer.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
-import { findFolder, folderNotFound, resolveTarget } from './find-folder.ts';
+import { findFolder, folderNotFound, quotingHint, resolveTarget } from './find-folder.ts';
 
 const limits = { entriesOnScreen: 1000, gapColumns: 2 } as const;
 
@@ -50,16 +49,9 @@ export const command = defineCommand({
 with a flag that only list supports, ls is an alias for list.`,
   arguments: [argument('[entry]', 'a folder or a pattern')],
   flags,
+  traits: { isPaged: true, excessHint: quotingHint('ls') },
   action: ls,
 });
-
-/** Whether a line has a flag that only `list` accepts. */
-export function needsList(words: readonly string[]): boolean {
-  const namesOf = ({ flags = [] }: Declaration) =>
-    flags.flatMap(({ short, long }) => [short, long]);
-  const given = words.slice(0, endOfFlags(words)).map((word) => word.replace(/=.*/s, ''));
-  return given.some((name) => namesOf(list).includes(name) && !namesOf(command).includes(name));
-}
 
 async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<void> {
   const { long, values = long && !typed.options.meta } = typed.options;

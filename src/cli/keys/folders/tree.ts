@@ -10,7 +10,13 @@ import { defineCommand, type Run } from '../../command-context.ts';
 import { printNote } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
 import { noteIfRestricted } from '../restricted-reads.ts';
-import { findFolder, folderArgument, folderNotFound, resolveTarget } from './find-folder.ts';
+import {
+  findFolder,
+  folderArgument,
+  folderNotFound,
+  quotingHint,
+  resolveTarget,
+} from './find-folder.ts';
 
 const limits = {
   entries: 200,
@@ -35,6 +41,7 @@ export const command = defineCommand({
   arguments: [folderArgument],
   flags,
   formats: [],
+  traits: { isPaged: true, excessHint: quotingHint('tree') },
   action: tree,
 });
 

@@ -81,8 +81,7 @@ async function elect(
  */
 async function parseCandidate(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
   const { value = '', words } = given;
-  const dashes = run.argv.indexOf('--');
-  const afterDashes = dashes === -1 ? 0 : run.argv.length - dashes - 1;
+  const afterDashes = run.parsed?.literals?.length ?? 0;
   const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
   if (words.length === 0) {
     const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');

@@ -22,6 +22,7 @@ import {
   printNote,
   write,
 } from '../../output/output.ts';
+import { rejectFullKeyInput } from '../check-path.ts';
 import { isMarker, setMarker } from './marker-keys.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
@@ -50,8 +51,16 @@ A malformed line stops the batch, but the lines before it are still executed.`,
       line: z.number().describe('input line number, starting at 1'),
       ...operationResultShape,
     }),
+  traits: { onClosedPipe },
+  checkPaths: (run) => rejectFullKeyInput(run, 'batch'),
   action: runBatch,
 });
+
+function onClosedPipe(): never {
+  throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, so the batch may be incomplete', {
+    hint: 'redirect the results to a file, or suppress them with -q',
+  });
+}
 
 const limits = {
   /** Maximum concurrent operations, matching the server's per-client limit. */

@@ -10,6 +10,7 @@ import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/writ
 import { defineCommand, type Run } from '../../command-context.ts';
 import { formatResultLine, missingKeyNote, toResultRecord } from '../../output/operation-output.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
+import { rejectFullKeyInput } from '../check-path.ts';
 import { txnWithMarkers } from './marker-keys.ts';
 
 export const command = defineCommand({
@@ -42,6 +43,7 @@ Use value_b64 for binary values.`,
         .array(z.object(operationResultShape))
         .describe('results of the executed operations, in order'),
     }),
+  checkPaths: (run) => rejectFullKeyInput(run, 'txn'),
   action: txn,
 });
 

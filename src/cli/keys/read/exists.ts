@@ -3,7 +3,7 @@ import { consistencyFlags, withReadClient } from '../../arguments/consistency-op
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { isJson, printJson, printNote } from '../../output/output.ts';
+import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { folderCandidates, folderHint } from '../folder-hint.ts';
 import {
   emptySelectionError,
@@ -32,13 +32,16 @@ export const command = defineCommand({
       key: keySchema.optional().describe('omitted with --prefix and --match'),
       exists: z.boolean(),
     }),
-  action: (run, keys: string[]) => {
+  action: async (run, keys: string[]) => {
     const selection = parseKeySelection(keys, run.options);
-    return selection ? anyExists(run, selection) : allExist(run, keys);
+    const exists = await (selection ? anyExists(run, selection) : allExist(run, keys));
+    // The REPL does not show exit codes.
+    if (run.clients && run.stdout.isTTY) await write(run.stderr, exists ? 'yes\n' : 'no\n');
+    if (!exists) throw new ReportedExit(3);
   },
 });
 
-async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
+async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promise<boolean> {
   const { items, absent, folderSuggestion } = await withReadClient(run, async (client, read) => {
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
@@ -47,21 +50,21 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
   });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(run.options.output)) await printJson(run, records);
-  if (absent.length === 0) return;
+  if (absent.length === 0) return true;
   const { message, hint } = keysNotFound(run, 'exists', absent, folderSuggestion);
   // Print a note when the exit code isn't enough: to show which of several keys is missing, or to give a hint, e.g.
   // that a pattern was treated literally.
   if (keys.length > 1 || hint !== undefined) await printNote(run, message, hint);
-  throw new ReportedExit(3);
+  return false;
 }
 
-async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<void> {
+async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<boolean> {
   const exists = await withReadClient(run, (client, read) =>
     hasKey(client, selection.range, { ...read, ...selection.matching }),
   );
   if (isJson(run.options.output)) await printJson(run, [{ exists }]);
-  if (exists) return;
+  if (exists) return true;
   const { message, hint } = emptySelectionError(run, 'exists', selection);
   if (hint !== undefined) await printNote(run, message, hint);
-  throw new ReportedExit(3);
+  return false;
 }

@@ -53,6 +53,10 @@ If some keys do not exist, the rest are still printed and the exit code is 3.`,
   flags,
   formats: recordFormats,
   schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
+  traits: {
+    isPaged: true,
+    transaction: { operations: ({ operands }) => operands.map((key) => ({ type: 'get', key })) },
+  },
   action: (run, keys: string[]) => {
     const selection = parseKeySelection(keys, run.options);
     return selection ? getSelected(run, selection) : getNamed(run, keys);

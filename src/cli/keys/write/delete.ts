@@ -5,11 +5,13 @@ import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
 import { formatKeySamples, samplesMax } from '../../../shared/keys/key-samples.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { resolvePath } from '../../../terminal/key-path.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { noteFlag } from '../../arguments/write-options.ts';
-import { defineCommand, type Run } from '../../command-context.ts';
+import { defineCommand, type LocalRun, type Run } from '../../command-context.ts';
 import { printNote, printWarning } from '../../output/output.ts';
 import { resolveTree } from '../files/tree-flags.ts';
 import {
@@ -18,6 +20,7 @@ import {
   parsePrefixSelection,
   type Selection,
 } from '../key-selection.ts';
+import { commandAtRoot } from '../key-to-paste.ts';
 import { warnIfRestricted } from '../restricted-reads.ts';
 import { slashHint } from '../slash-hint.ts';
 import { changeSelected } from './change-selected.ts';
@@ -64,8 +67,23 @@ export const command = defineCommand({
       rev: revisionSchema.optional(),
       dry_run: z.literal(true).optional().describe('nothing was deleted'),
     }),
+  traits: {
+    transaction: { operations: ({ operands }) => operands.map((key) => ({ type: 'delete', key })) },
+  },
+  checkPaths: rejectRoot,
   action: runDelete,
 });
+
+/** Rejects a path that resolves to the root. Deleting every key requires --all. */
+function rejectRoot(run: LocalRun<typeof flags>, keys: readonly string[]): void {
+  const root = [...keys, run.options.prefix].find(
+    (path) => path && resolvePath(run.folder?.prefix ?? '', path) === '',
+  );
+  if (root === undefined) return;
+  throw new MokvError('USAGE', `${quoted(root)} is the root; nothing was deleted`, {
+    hint: `to delete every key in the cluster: ${commandAtRoot(run, 'delete --all')}`,
+  });
+}
 
 async function runDelete(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   for (const key of keys) checkKey(key);

@@ -23,6 +23,14 @@ current value or the result is not a 64-bit integer.`,
       rev: revisionSchema,
       created: z.boolean().describe('whether the key was created'),
     }),
+  traits: {
+    transaction: {
+      operations: ({ operands: [key = '', by, ...excess] }) =>
+        excess.length > 0
+          ? []
+          : [{ type: 'increment', key: checkKey(key), by: parseIncrement(by) }],
+    },
+  },
   action: incr,
 });
 

@@ -13,17 +13,20 @@ import {
   parseTtl,
   parseWholeNumber,
 } from '../../arguments/flags.ts';
-import { readValue } from '../../arguments/read-input.ts';
+import { type InputContext, readValue, valueArgument } from '../../arguments/read-input.ts';
+import { hasFlag, valuesOf, type Words } from '../../arguments/split-words.ts';
 import {
   formatWriteResult,
   ifRevFlag,
   noteFlag,
+  parseOperationTtl,
   requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import { isJson, printNote, printResult, printWarning } from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
+import type { KeyOperation } from '../../traits.ts';
 import { isInteractiveRun } from '../key-selection.ts';
 import { type FolderContext, relativeKeyPath } from '../key-to-paste.ts';
 import { slashVariantHint } from '../slash-hint.ts';
@@ -55,13 +58,7 @@ export const command = defineCommand({
     'mokv set jobs/42 done --request-id job-42',
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7],
-  arguments: [
-    argument('<key>', 'key to write'),
-    argument(
-      '[value]',
-      'value to write, or @file; reads stdin if omitted or -; use @@x for a literal @x',
-    ),
-  ],
+  arguments: [argument('<key>', 'key to write'), valueArgument],
   flags,
   schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
     z.object({
@@ -73,6 +70,7 @@ export const command = defineCommand({
         .optional()
         .describe('previous value and metadata (with --prev)'),
     }),
+  traits: { excessHint, transaction: { flags: ['--ttl', '--keep-ttl'], operations } },
   action: set,
 });
 
@@ -82,7 +80,7 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValueError(run, key);
   const value = await readValue(run, {
     argument: typed,
-    isLiteral: isAfterDashes(run.argv),
+    isLiteral: Boolean(run.parsed?.literals?.length),
     isBase64: options.base64 ?? false,
   });
   const isEmptyInput = typed === undefined && value.length === 0;
@@ -183,8 +181,20 @@ async function print(
   await printResult(run, { text: formatWriteResult(revision), record });
 }
 
-/** Whether `--` precedes the value (the last argument), which makes it literal even if it starts with @. */
-function isAfterDashes(argv: readonly string[]): boolean {
-  const dashes = argv.indexOf('--');
-  return dashes >= 0 && dashes < argv.length - 1;
+function excessHint({ operands: [key = '', ...words] }: Words): string {
+  // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
+  // the shell has stripped its double quotes.
+  const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
+  return `put the value in quotes, as in: mokv set ${shellWord(key)} ${shellWord(value)}`;
+}
+
+async function operations(words: Words, input: InputContext): Promise<KeyOperation[]> {
+  const text = valuesOf(words, '--ttl').at(-1);
+  const ttlMs = text === undefined ? undefined : parseOperationTtl(text);
+  const [key = '', typed] = words.operands;
+  const isLiteral = words.literals !== undefined;
+  // `-` (read from stdin) is not supported, because all REPL commands share one stdin.
+  if (words.operands.length !== 2 || (typed === '-' && !isLiteral)) return [];
+  const value = await readValue(input, { argument: typed, isLiteral, isBase64: false });
+  return [{ type: 'set', key, value, ttlMs, keepTtl: hasFlag(words, '--keep-ttl') }];
 }

@@ -7,15 +7,18 @@ import { plain } from '../../../terminal/styled-text.ts';
 import { confirmFlags, requireConfirmable } from '../../arguments/confirm.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';
+import { valuesOf, type Words } from '../../arguments/split-words.ts';
 import {
   formatWriteResult,
   ifRevFlag,
   noteFlag,
+  parseOperationTtl,
   requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { printData, printNote, printResult } from '../../output/output.ts';
+import type { KeyOperation } from '../../traits.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
   emptySelectionError,
@@ -66,8 +69,20 @@ export const command = defineCommand({
       expires_at_ms: unixMs.optional(),
       lease_id: z.string().optional().describe('lease that the key is attached to'),
     }),
+  traits: ({ set, clear }) => ({
+    changesData: Boolean(set || clear),
+    isPaged: true,
+    transaction: { flags: ['--set', '--clear'], operations },
+  }),
   action: ttl,
 });
+
+function operations(words: Words): KeyOperation[] {
+  const text = valuesOf(words, '--set').at(-1);
+  const ttlMs = text === undefined ? 0 : parseOperationTtl(text);
+  const isChange = words.operands.length === 1 && words.flags.length > 0;
+  return isChange ? words.operands.map((key) => ({ type: 'touch', key, ttlMs })) : [];
+}
 
 async function ttl(run: Run<typeof flags>, key: string | undefined): Promise<void> {
   const { options } = run;

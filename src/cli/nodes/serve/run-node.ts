@@ -20,11 +20,10 @@ import { MokvError } from '../../../shared/errors.ts';
 import { rethrowFileError } from '../../../shared/files/file-error.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { commit, version } from '../../../shared/version.ts';
-import { wantsJson } from '../../arguments/argv.ts';
 import { flagChange } from '../../bundle/flag-change.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
-import { errorReport } from '../../report-error.ts';
+import { errorReport, reportFor } from '../../report-error.ts';
 import { setStorageState } from './abandon-threads.ts';
 import { printNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
@@ -77,9 +76,7 @@ export async function runNode(
   } catch (error) {
     await options.onFailed?.(error);
     // Write the error through the logger, so that a blocked stderr cannot delay the exit.
-    const { argv, environment } = context;
-    const json = wantsJson(argv, environment);
-    const { text, exit } = errorReport(error, environment, { kind: 'daemon', json });
+    const { text, exit } = errorReport(error, context.environment, reportFor(context.parsed));
     lastText = text;
     return exit;
   } finally {
