@@ -34,11 +34,6 @@ export function revisionCondition(revision: number | undefined): Condition | und
   return revision === undefined ? undefined : { type: 'revision', revision };
 }
 
-/** Returns "OK rev 48213", or "OK" for a Go mökv server, which has no revisions. */
-export function formatWriteResult(revision: number): string {
-  return revision === 0 ? 'OK' : `OK rev ${revision}`;
-}
-
 /** Maximum size that a server accepts for the CLIENT part of a request ID (CLIENT/NUMBER). */
 const clientBytesMax = 64;
 

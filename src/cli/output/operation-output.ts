@@ -2,8 +2,8 @@ import type { AnyOperation, Item, OperationResult } from '../../client/kv-api.ts
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { formatWriteResult } from '../arguments/write-options.ts';
 import type { OutputStream } from '../command-context.ts';
+import { formatWriteResult } from './output.ts';
 import { renderValue, valueLine } from './value-output.ts';
 
 /** Builds the JSON record for an operation and its result. */

@@ -38,6 +38,11 @@ export function fieldLines(fields: Readonly<Record<string, string | readonly str
   );
 }
 
+/** Returns "OK rev 48213", or "OK" for a Go mökv server, which has no revisions. */
+export function formatWriteResult(revision: number): string {
+  return revision === 0 ? 'OK' : `OK rev ${revision}`;
+}
+
 /** Prints a command's result. --quiet suppresses text output, but not JSON. */
 export async function printResult(run: LocalRun, result: Result): Promise<void> {
   if (!run.options.quiet || isJson(run.options.output)) await printData(run, result);

@@ -4,10 +4,10 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { formatWriteResult, parseRequestId } from '../../arguments/write-options.ts';
+import { parseRequestId } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { formatResult, outcomeFields } from '../../output/operation-output.ts';
-import { isJson, printNote, printResult } from '../../output/output.ts';
+import { formatWriteResult, isJson, printNote, printResult } from '../../output/output.ts';
 
 export const command = defineCommand({
   sentence: 'Show the result of a recent write by its request ID.',

@@ -6,10 +6,17 @@ import { limits } from '../../../shared/keys/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import { formatWriteResult, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
 import { formatResultLine, missingKeyNote, toResultRecord } from '../../output/operation-output.ts';
-import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
+import {
+  formatWriteResult,
+  isJson,
+  printJson,
+  printNote,
+  printWarning,
+  write,
+} from '../../output/output.ts';
 import { rejectFullKeyInput } from '../check-path.ts';
 import { txnWithMarkers } from './marker-keys.ts';
 

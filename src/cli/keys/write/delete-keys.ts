@@ -8,14 +8,9 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
-import {
-  formatWriteResult,
-  ifRevFlag,
-  requestIdFlag,
-  revisionCondition,
-} from '../../arguments/write-options.ts';
+import { ifRevFlag, requestIdFlag, revisionCondition } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
-import { printNote, printResult, type Result } from '../../output/output.ts';
+import { formatWriteResult, printNote, printResult, type Result } from '../../output/output.ts';
 import { folderCandidates, folderHint, showsHints } from '../folder-hint.ts';
 import { isInteractiveRun, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';

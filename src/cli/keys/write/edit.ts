@@ -14,10 +14,11 @@ import { runChild } from '../../../supervisor/process/run-child.ts';
 import { resolveValueFormat } from '../../../terminal/value-lines.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
-import { formatWriteResult, noteFlag } from '../../arguments/write-options.ts';
+import { noteFlag } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
 import {
   formatStderrMessage,
+  formatWriteResult,
   printNote,
   printResult,
   printWarning,

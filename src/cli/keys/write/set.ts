@@ -16,7 +16,6 @@ import {
 import { type InputContext, readValue, valueArgument } from '../../arguments/read-input.ts';
 import { hasFlag, valuesOf, type Words } from '../../arguments/split-words.ts';
 import {
-  formatWriteResult,
   ifRevFlag,
   noteFlag,
   parseOperationTtl,
@@ -24,7 +23,13 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../../command-context.ts';
-import { isJson, printNote, printResult, printWarning } from '../../output/output.ts';
+import {
+  formatWriteResult,
+  isJson,
+  printNote,
+  printResult,
+  printWarning,
+} from '../../output/output.ts';
 import { printValue } from '../../output/value-output.ts';
 import type { KeyOperation } from '../../traits.ts';
 import { isInteractiveRun } from '../key-selection.ts';

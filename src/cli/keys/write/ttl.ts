@@ -9,7 +9,6 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseTtl } from '../../arguments/flags.ts';
 import { valuesOf, type Words } from '../../arguments/split-words.ts';
 import {
-  formatWriteResult,
   ifRevFlag,
   noteFlag,
   parseOperationTtl,
@@ -17,7 +16,7 @@ import {
   revisionCondition,
 } from '../../arguments/write-options.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
-import { printData, printNote, printResult } from '../../output/output.ts';
+import { formatWriteResult, printData, printNote, printResult } from '../../output/output.ts';
 import type { KeyOperation } from '../../traits.ts';
 import { folderHint } from '../folder-hint.ts';
 import {
