@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 const warning = 'permission to read only some of the keys';
 
 it.each([

@@ -25,7 +25,7 @@ beforeEach(() => {
   };
 });
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 const steps = 40;
 const dayMs = 86_400_000;
 const seeds = Array.from(

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
+import { ClientPool } from '../../../src/cli/client-pool.ts';
 import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
 import type { FakeStore } from '../server/fake-store.ts';
 import { stallProofClockForFile } from '../stall-proof-clock.ts';
@@ -19,8 +20,12 @@ export interface CommandCluster {
   setKeys(values: Readonly<Record<string, string>>): void;
 }
 
-/** Starts a single-server FakeCluster for each test in the file, to run commands against. Uses a stall-proof clock. */
-export function commandsForEachTest(): CommandCluster {
+/**
+ * Starts a single-server FakeCluster for each test in the file, to run commands against. Uses a stall-proof clock.
+ * With `sharesClient`, a test's commands share one connection.
+ */
+export function commandsForEachTest({ sharesClient = false } = {}): CommandCluster {
+  const clients = sharesClient ? new ClientPool() : undefined;
   let home: string;
   let cluster: FakeCluster;
   stallProofClockForFile();
@@ -30,7 +35,10 @@ export function commandsForEachTest(): CommandCluster {
   beforeEach(async () => {
     cluster = await FakeCluster.start(home, 1);
   });
-  afterEach(() => cluster.stop());
+  afterEach(async () => {
+    await clients?.close();
+    await cluster.stop();
+  });
   afterAll(() => rm(home, { recursive: true }));
   return {
     get store() {
@@ -54,7 +62,7 @@ export function commandsForEachTest(): CommandCluster {
     run: (line, options) => {
       const words = typeof line === 'string' ? line.split(' ') : line;
       const environment = { home, endpoints: cluster.server(0).endpoint, ...options?.environment };
-      return runCommand(words, { ...options, environment });
+      return runCommand(words, { ...options, environment, clients });
     },
     setKeys: (values) => {
       for (const [key, value] of Object.entries(values)) {

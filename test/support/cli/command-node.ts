@@ -1,11 +1,16 @@
-import { afterEach, beforeEach, expect } from 'vitest';
+import { afterEach, beforeEach } from 'vitest';
+import { ClientPool } from '../../../src/cli/client-pool.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
 import { formatHostPort } from '../../../src/shared/net/host-port.ts';
 import { type CommandRun, runCommand } from './command-run.ts';
 
-/** Starts a real node for each test in the file, with a client and a command runner. */
-export function nodeForEachTest() {
+/**
+ * Starts a real node for each test in the file, with a client and a command runner. With `sharesClient`, a
+ * test's commands share one connection, because a TLS handshake costs more than most commands.
+ */
+export function nodeForEachTest({ sharesClient = false } = {}) {
+  const clients = sharesClient ? new ClientPool() : undefined;
   let node: EmbeddedNode;
   let kv: KvClient;
   beforeEach(async () => {
@@ -14,6 +19,7 @@ export function nodeForEachTest() {
   });
   afterEach(async () => {
     kv.close();
+    await clients?.close();
     await node.stop();
   });
   return {
@@ -21,18 +27,18 @@ export function nodeForEachTest() {
       return kv;
     },
     run(line: string | readonly string[], options?: CommandRun) {
-      return runAgainst(node, line, options);
+      return runAgainst(node, line, { ...options, clients });
     },
-    permitReading: (prefixes: readonly string[]) => permitReading(node, prefixes),
+    permitReading: (prefixes: readonly string[]) => permitReading(kv, node, prefixes),
     /** Runs a command as a user who can write every key but read only `prefixes`. */
     async runReading(
       prefixes: readonly string[],
       line: string | readonly string[],
       options?: CommandRun,
     ) {
-      await permitReading(node, prefixes);
-      const result = await runAgainst(node, line, options);
-      await permitReading(node, ['']);
+      await permitReading(kv, node, prefixes);
+      const result = await runAgainst(node, line, { ...options, clients });
+      await permitReading(kv, node, ['']);
       return result;
     },
     /** Clears the change history without affecting retained versions. */
@@ -45,15 +51,19 @@ export function nodeForEachTest() {
   };
 }
 
-async function permitReading(node: EmbeddedNode, prefixes: readonly string[]): Promise<void> {
+async function permitReading(
+  kv: KvClient,
+  node: EmbeddedNode,
+  prefixes: readonly string[],
+): Promise<void> {
   const rules = [
     'cluster, admin',
     'cluster, observe',
     '*, produce',
     ...prefixes.map((prefix) => `"${prefix}*", consume`),
   ];
-  const stdin = rules.map((rule) => `p, root, ${rule}\n`).join('');
-  expect(await runAgainst(node, 'acl policy set -', { stdin })).toMatchObject({ exit: 0 });
+  const policy = rules.map((rule) => `p, root, ${rule}\n`).join('');
+  await kv.access.setPolicy({ policy }, { at: node.address });
 }
 
 /** Runs a command against `node`. A string is split on spaces. */

@@ -1,5 +1,6 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { expect } from 'vitest';
+import type { ClientPool } from '../../../src/cli/client-pool.ts';
 import type { CommandContext, OutputStream } from '../../../src/cli/command-context.ts';
 import { commandTable, folderCommandTable } from '../../../src/cli/command-table.ts';
 import { type Environment, variableNames } from '../../../src/cli/environment.ts';
@@ -20,6 +21,8 @@ export interface CommandRun {
   /** The width of the terminal, 80 by default. */
   readonly columns?: number;
   readonly signal?: AbortSignal;
+  /** Connections to reuse, as in the REPL. */
+  readonly clients?: ClientPool | undefined;
   /** Called at startup with the live output, for long-running commands. */
   readonly started?: (output: { readonly stderr: { readonly text: string } }) => void;
 }
@@ -53,6 +56,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),
     stderr: new Collector(options.showsMessages ?? false, 80),
     signal: options.signal ?? new AbortController().signal,
+    ...(options.clients && { clients: options.clients }),
   };
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 
-const cluster = commandsForEachTest();
+const cluster = commandsForEachTest({ sharesClient: true });
 const users = 'u: [{name: ann, admin: true, port: 1}, {name: bob}]';
 
 it.each([

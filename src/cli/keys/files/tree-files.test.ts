@@ -135,7 +135,7 @@ describe('an export round-trips', () => {
 });
 
 describe('with a cluster', () => {
-  const cluster = commandsForEachTest();
+  const cluster = commandsForEachTest({ sharesClient: true });
 
   it('export -o env reports a changed case, and keeps names on request', async () => {
     cluster.setKeys({ 'p/TF_VAR_region': 'north', 'p/db/host': 'h' });

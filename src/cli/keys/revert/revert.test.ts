@@ -6,7 +6,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 
 /** Writes the values in one revision. A null value deletes the key. */
 async function change(values: Readonly<Record<string, string | null>>): Promise<number> {
