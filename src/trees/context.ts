@@ -3,12 +3,6 @@ import type { CallOptions, Item, KeyRange, RestrictionListener } from '../client
 import type { KvClient } from '../client/kv-client.ts';
 import { formatKeyCount } from '../shared/keys/key-samples.ts';
 
-export interface Cluster {
-  readonly client: KvClient;
-  /** The signal and timeouts for every request. */
-  readonly call: CallOptions;
-}
-
 export interface Reporter {
   /** Reports a detail that the user may choose to hide. */
   note(message: string, hint?: string): Promise<void>;
@@ -19,7 +13,10 @@ export interface Reporter {
 }
 
 /** Everything that the engine needs from its caller, apart from the options of an operation. */
-export interface TreeContext extends Cluster {
+export interface TreeContext {
+  readonly client: KvClient;
+  /** The signal and timeouts for every request. */
+  readonly call: CallOptions;
   readonly reporter: Reporter;
 }
 
@@ -34,7 +31,7 @@ export async function noteKeys(
 }
 
 export function reportIfRestricted(
-  reporter: Reporter,
+  { reporter }: TreeContext,
   range: KeyRange,
   consequence: string,
 ): RestrictionListener {

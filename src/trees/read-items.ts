@@ -3,7 +3,7 @@ import { findEach } from '../client/keys/read-keys.ts';
 import type { Item, RestrictionListener } from '../client/kv-api.ts';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/text/quoted.ts';
-import { type Cluster, noteKeys, type Reporter } from './context.ts';
+import { noteKeys, type Reporter, type TreeContext } from './context.ts';
 
 const limits = {
   /** Maximum number of concurrent get requests. */
@@ -12,7 +12,7 @@ const limits = {
 
 /** Reads the given keys, omitting any that don't exist. */
 export async function readItems(
-  { client, call }: Cluster,
+  { client, call }: TreeContext,
   keys: readonly string[],
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
@@ -23,7 +23,7 @@ export async function readItems(
 }
 
 export async function readAllItems(
-  { client, call }: Cluster,
+  { client, call }: TreeContext,
   prefix: string,
   restriction?: RestrictionListener,
 ): Promise<Map<string, Item>> {
@@ -31,13 +31,10 @@ export async function readAllItems(
   for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, ...restriction })) {
     if (entry.type === 'group') continue;
     if (entry.rawKey) {
-      throw new MokvError(
-        'INVALID_ARGUMENT',
-        `cannot plan changes: key ${quoted(entry.key)} is not UTF-8`,
-        {
-          hint: 'delete the key with an etcd client, or choose a prefix that excludes it',
-        },
-      );
+      const message = `cannot plan changes: key ${quoted(entry.key)} is not UTF-8`;
+      throw new MokvError('INVALID_ARGUMENT', message, {
+        hint: 'delete the key with an etcd client, or choose a prefix that excludes it',
+      });
     }
     items.set(entry.key, entry);
   }
@@ -49,14 +46,15 @@ export async function readAllItems(
  * would never be released.
  */
 export async function withoutLeased(reporter: Reporter, items: readonly Item[]): Promise<Item[]> {
-  await noteKeys(
-    reporter,
-    items.filter(({ leaseId }) => leaseId !== 0),
-    'skipped: attached to a lease',
-  );
+  const leased = items.filter(({ leaseId }) => leaseId !== 0);
+  await noteKeys(reporter, leased, 'skipped: attached to a lease');
   return items.filter(({ leaseId }) => leaseId === 0);
 }
 
 export function filterExpiring(items: readonly Item[]): Item[] {
   return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
+}
+
+export function isPermanent(item: Item | undefined): boolean {
+  return item !== undefined && !item.leaseId && !item.expiresAtMs;
 }

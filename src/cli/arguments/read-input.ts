@@ -73,7 +73,7 @@ export function readDocument(
   file: string | undefined,
   { isVerbatim } = { isVerbatim: true },
 ): Promise<string> {
-  return readText(openInput(context, file), isVerbatim);
+  return readText(openInput(context, file), { isVerbatim });
 }
 
 function isContent(line: string): boolean {

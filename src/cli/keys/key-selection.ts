@@ -82,10 +82,8 @@ export function parseKeySelection(
   }
   const selection = parsePrefixSelection(prefix === true ? keys[0] : undefined, options);
   if (keys.length <= (prefix === true ? 1 : 0)) return selection;
-  throw new MokvError(
-    'USAGE',
-    `${prefix === undefined ? '--match' : '--prefix'} cannot be combined with key arguments`,
-  );
+  const given = prefix === undefined ? '--match' : '--prefix';
+  throw new MokvError('USAGE', `${given} cannot be combined with key arguments`);
 }
 
 /** Returns a predicate that applies the selection on the client side. */

@@ -28,8 +28,14 @@ export function readLineBatches(
   return decodeLines(chunks, { name, code: 'USAGE', ...how });
 }
 
-export async function readText(input: Input, isVerbatim = true): Promise<string> {
-  return decodeDocument(await readChunks(input, documentCharsMax), input.name, isVerbatim);
+export async function readText(
+  input: Input,
+  { isVerbatim = true, charsMax = documentCharsMax } = {},
+): Promise<string> {
+  const whole = { ...input, chunks: await readChunks(input, charsMax) };
+  let text = '';
+  for await (const lines of readLineBatches(whole, { isVerbatim })) text += lines.join('');
+  return withLineFeeds(text);
 }
 
 /** Reads the whole input without splitting it into lines, so that input beyond `charsMax` fails quickly. */
@@ -48,15 +54,4 @@ export async function readChunks(input: Input, charsMax: number): Promise<Uint8A
     chunks.push(bytes);
   }
   return chunks;
-}
-
-export async function decodeDocument(
-  chunks: readonly Uint8Array[],
-  name: string,
-  isVerbatim = true,
-): Promise<string> {
-  let text = '';
-  for await (const lines of readLineBatches({ name, chunks }, { isVerbatim }))
-    text += lines.join('');
-  return withLineFeeds(text);
 }

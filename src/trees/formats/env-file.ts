@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { positionAt } from '../../shared/formats/text.ts';
@@ -10,7 +9,7 @@ import {
   verbatimName,
 } from '../../shared/keys/variable-names.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { emptyKeyComments, isFolderKey } from './empty-keys.ts';
+import { emptyKeyComments, isFolderKey, type Leaf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator } from './interpolation.ts';
@@ -22,7 +21,7 @@ const keyComment = '# key: ';
 
 /** Formats keys as a .env file that a shell can also source. */
 export function formatEnv(
-  items: readonly Pick<Item, 'key' | 'value'>[],
+  items: readonly Leaf[],
   prefix: string,
   {
     keepNames,
@@ -37,13 +36,10 @@ export function formatEnv(
   const lines = [...named].map(([name, { key, value }]) => {
     const text = Buffer.from(value).toString();
     if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
-      throw new MokvError(
-        'INVALID_ARGUMENT',
-        `cannot write the value of ${quoted(key)} to a .env file`,
-        {
-          hint: 'the value is not UTF-8 or contains a NUL, CR or byte-order mark; use -o yaml instead',
-        },
-      );
+      const message = `cannot write the value of ${quoted(key)} to a .env file`;
+      throw new MokvError('INVALID_ARGUMENT', message, {
+        hint: 'the value is not UTF-8 or contains a NUL, CR or byte-order mark; use -o yaml instead',
+      });
     }
     const relative = key.slice(prefix.length);
     return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${quoteEnvValue(text)}\n`;

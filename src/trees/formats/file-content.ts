@@ -43,19 +43,19 @@ export class FileContent {
   readonly notes: string[] = [];
   /** True if the file is marked as a partial export. */
   isPartial = false;
-  readonly #prefix: string;
+  readonly prefix: string;
   readonly #source: string;
   readonly #tallies = new Map<string, KeyTally>();
   readonly #losses = new Map<keyof typeof losses, Set<string>>();
   readonly #leaves = new Set<string>();
 
   constructor(prefix: string, source: string) {
-    this.#prefix = prefix;
+    this.prefix = prefix;
     this.#source = source;
   }
 
   set(name: string, value: string | Uint8Array): void {
-    const key = checkKey(this.#prefix + name);
+    const key = checkKey(this.prefix + name);
     checkValueSize(key, Buffer.byteLength(value));
     if (this.values.has(key)) this.noteRepeated(name);
     this.values.set(key, typeof value === 'string' ? Buffer.from(value) : value);
@@ -74,17 +74,17 @@ export class FileContent {
 
   setBlank(name: string, kind: 'blank' | 'swallowed' = 'blank'): void {
     this.set(name, '');
-    this[kind].add(this.#prefix + name);
+    this[kind].add(this.prefix + name);
   }
 
   skip(name: string, note?: string): void {
-    this.checkCount(this.skipped.add(this.#prefix + name).size);
+    this.checkCount(this.skipped.add(this.prefix + name).size);
     if (note !== undefined) this.noteKey(name, note);
   }
 
   /** Moves the value parsed for `name` to `key`, along with its entries in the `blank` and `skipped` sets. */
   rename(name: string, key: string): void {
-    const from = this.#prefix + name;
+    const from = this.prefix + name;
     const value = this.values.get(from);
     this.values.delete(from);
     if (value !== undefined) this.values.set(key, value);
@@ -92,7 +92,7 @@ export class FileContent {
   }
 
   addList(start: string): void {
-    this.lists.add(this.#prefix + start);
+    this.lists.add(this.prefix + start);
   }
 
   /**
@@ -130,7 +130,7 @@ export class FileContent {
   noteKey(name: string, note: string): void {
     const tally = this.#tallies.get(note) ?? new KeyTally();
     this.#tallies.set(note, tally);
-    tally.add(this.#prefix + name);
+    tally.add(this.prefix + name);
   }
 
   noteRepeated(name: string): void {
@@ -138,13 +138,13 @@ export class FileContent {
   }
 
   noteLoss(name: string, loss: keyof typeof losses): void {
-    this.#losses.set(loss, (this.#losses.get(loss) ?? new Set<string>()).add(this.#prefix + name));
+    this.#losses.set(loss, (this.#losses.get(loss) ?? new Set<string>()).add(this.prefix + name));
   }
 
   warnings(): string[] {
     const [first = ''] = this.values.keys();
     const isJoined =
-      endsMidSegment(this.#prefix) && endsMidSegment(first.charAt(this.#prefix.length));
+      endsMidSegment(this.prefix) && endsMidSegment(first.charAt(this.prefix.length));
     return [
       ...this.notes,
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),

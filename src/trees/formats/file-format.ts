@@ -39,13 +39,10 @@ export function selectDocuments<Document>(
   if (document === 'all' || (document === undefined && all.length <= 1)) return all;
   const selected = (document ?? []).flatMap((number) => all.slice(number - 1, number));
   if (selected.length === document?.length) return selected;
-  throw new MokvError(
-    'USAGE',
-    `the file has ${document ? 'only ' : ''}${count(all.length, 'document')}`,
-    {
-      hint: 'select one with --document 1, or merge them in order with --document 1,2 or --document all',
-    },
-  );
+  const message = `the file has ${document ? 'only ' : ''}${count(all.length, 'document')}`;
+  throw new MokvError('USAGE', message, {
+    hint: 'select one with --document 1, or merge them in order with --document 1,2 or --document all',
+  });
 }
 
 /** Returns the format if the file name determines it. 'export' covers mokv, Consul and etcd exports. */

@@ -121,13 +121,10 @@ export class Interpolator {
     const value = this.lookUp(name);
     if (value === undefined && this.#options.format !== 'compose') {
       // Keep the name out of the message: the text after the $ may be part of a password.
-      throw new MokvError(
-        'USAGE',
-        'reference to a variable that is not defined on an earlier line',
-        {
-          hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
-        },
-      );
+      const message = 'reference to a variable that is not defined on an earlier line';
+      throw new MokvError('USAGE', message, {
+        hint: 'set it with --var NAME=VALUE, keep the text with --no-interpolate, or read it as empty with --format compose',
+      });
     }
     if (value === undefined)
       this.#pending.add('with an unset variable expanded to an empty string; set it with --var');

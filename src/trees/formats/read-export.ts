@@ -330,13 +330,10 @@ class Sample {
     const buffered = this.#buffered ?? [];
     this.#buffered = undefined;
     if (!this.#hasValue && buffered.some(({ isLeased }) => !isLeased)) {
-      throw new MokvError(
-        'USAGE',
-        'the export contains no values; it may come from etcdctl get --keys-only',
-        {
-          hint: `export without --keys-only; if all values really are empty, pipe through: jq -c '.kvs[] | .value //= ""'`,
-        },
-      );
+      const message = 'the export contains no values; it may come from etcdctl get --keys-only';
+      throw new MokvError('USAGE', message, {
+        hint: `export without --keys-only; if all values really are empty, pipe through: jq -c '.kvs[] | .value //= ""'`,
+      });
     }
     const texts = buffered
       .flatMap(({ store, key, value = '' }) =>

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
 import { malformedInputError } from '../../shared/failures.ts';
-import { decodeDocument, type Input, readChunks } from '../../shared/files/input.ts';
+import { type Input, readChunks, readText } from '../../shared/files/input.ts';
 import {
   describeUnpairedSurrogate,
   detectEncoding,
@@ -31,10 +31,8 @@ export async function readProperties(
   // Fall back to ISO-8859-1, as Java resource bundles do.
   const isLatin1 = detectEncoding(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
-  const text = await decodeDocument(
-    [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes],
-    input.name,
-  );
+  const chunks = [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes];
+  const text = await readText({ ...input, chunks });
   const documents = parseDocuments(text.replaceAll('\r\n', '\n'), content);
   for (const [name, value] of merge(selectDocuments(documents, options))) {
     const defect = describeUnpairedSurrogate(`${name}=${value}`);

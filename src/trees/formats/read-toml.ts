@@ -1,6 +1,6 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { malformedInputError } from '../../shared/failures.ts';
-import { decodeDocument, type Input, readChunks } from '../../shared/files/input.ts';
+import { type Input, readText } from '../../shared/files/input.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
@@ -14,7 +14,7 @@ type Path = readonly (string | number)[];
 
 /** Reads TOML. Tables and arrays become folders. */
 export async function readToml(input: Input, content: FileContent): Promise<void> {
-  const text = await decodeDocument(await readChunks(input, limits.charsMax), input.name);
+  const text = await readText(input, { charsMax: limits.charsMax });
   // Reject huge arrays before parsing. Estimate the key count as half the number of commas, since some commas may be
   // inside strings.
   content.checkCount(text.split(',').length / 2);
@@ -24,18 +24,12 @@ export async function readToml(input: Input, content: FileContent): Promise<void
       if (node.type === 'TOMLKeyValue') addPairs(content, [], [node]);
       else addTable(content, node);
     }
-    noteEmptyTables(
-      content,
-      root.body.filter((node) => node.type === 'TOMLTable'),
-    );
+    noteEmptyTables(content, root);
   } catch (error) {
     if (error instanceof ParseError) {
       const where = `invalid TOML at line ${error.lineNumber}, column ${error.column + 1}`;
-      throw malformedInputError(
-        where,
-        error,
-        'if the input is not TOML, select its format with --format',
-      );
+      const hint = 'if the input is not TOML, select its format with --format';
+      throw malformedInputError(where, error, hint);
     }
     if (!(error instanceof RangeError)) throw error;
     // Deep nesting and very long strings both overflow the parser's stack.
@@ -54,7 +48,8 @@ function addTable(content: FileContent, { kind, resolvedKey, body }: AST.TOMLTab
 }
 
 /** Warns about tables that have neither key-value pairs nor subtables. */
-function noteEmptyTables(content: FileContent, tables: readonly AST.TOMLTable[]): void {
+function noteEmptyTables(content: FileContent, root: AST.TOMLTopLevelTable): void {
+  const tables = root.body.filter((node) => node.type === 'TOMLTable');
   const parents = new Set(tables.flatMap(({ resolvedKey }) => foldersOf(resolvedKey.join('/'))));
   for (const { resolvedKey, body } of tables) {
     if (body.length === 0 && !parents.has(`${resolvedKey.join('/')}/`))

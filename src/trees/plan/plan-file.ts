@@ -3,25 +3,16 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import {
-  type Cluster,
-  noteKeys,
-  type Reporter,
-  reportIfRestricted,
-  type TreeContext,
-} from '../context.ts';
+import { noteKeys, type Reporter, reportIfRestricted, type TreeContext } from '../context.ts';
 import { foldersOf } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
-import { readAllItems, readItems } from '../read-items.ts';
-import { findFormerLists } from './former-lists.ts';
+import { isPermanent, readAllItems, readItems } from '../read-items.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { type SiblingOptions, siblingError } from './sibling-trees.ts';
-import { checkLeftovers, readLists } from './stored-lists.ts';
+import { checkLeftovers, findFormerLists, readLists } from './stored-lists.ts';
 
 interface FilePlanOptions extends SiblingOptions {
-  /** The prefix with which the file was read. */
-  readonly prefix?: string | undefined;
   /** Whether to delete the keys under the prefix that are not in the file. */
   readonly prune?: boolean | undefined;
   /** Whether to delete the stored keys of the file's lists that are not in the file. */
@@ -42,15 +33,15 @@ export async function planFile(
   options: FilePlanOptions,
 ): Promise<FilePlan> {
   const { reporter } = context;
-  const { prefix = '', prune, replaceLists } = options;
-  await resolveVariables(context, file, prefix);
+  const { prune, replaceLists } = options;
+  await resolveVariables(context, file);
   const stored = await readStored(context, file, options);
   const written = planChanges(file.values, stored);
   await checkUpdates(reporter, file, written);
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
   const scope = {
-    prefix,
+    prefix: file.prefix,
     affected: deleted.map(({ key }) => key),
     intended: [...file.values.keys(), ...file.lists],
     isFirstUse: ![...file.values.keys()].some((key) => stored.has(key)),
@@ -69,15 +60,12 @@ export async function planFile(
 async function readStored(
   context: TreeContext,
   file: FileContent,
-  { prefix = '', prune, replaceLists }: FilePlanOptions,
+  { prune, replaceLists }: FilePlanOptions,
 ): Promise<Map<string, Item>> {
   if (prune) {
-    const consequence = '--prune may miss some keys';
-    return readAllItems(
-      context,
-      prefix,
-      reportIfRestricted(context.reporter, { prefix }, consequence),
-    );
+    const { prefix } = file;
+    const restriction = reportIfRestricted(context, { prefix }, '--prune may miss some keys');
+    return readAllItems(context, prefix, restriction);
   }
   const inLists = await readLists(context, file.lists, replaceLists);
   const others = [...file.values.keys()].filter((key) => !inLists.has(key));
@@ -113,42 +101,28 @@ function partialFileError(
   deleted: readonly PlannedChange[],
 ): MokvError | undefined {
   if (!isPartial || deleted.length === 0) return undefined;
-  return new MokvError(
-    'USAGE',
-    'the export is incomplete, so --prune could delete keys that still exist in etcd',
-    {
-      hint: 'export without --limit, or omit --prune',
-    },
-  );
+  const message = 'the export is incomplete, so --prune could delete keys that still exist in etcd';
+  return new MokvError('USAGE', message, { hint: 'export without --limit, or omit --prune' });
 }
 
 /**
  * Maps .env variables to existing keys, e.g. `DB_HOST` to `db/host`. Creating a second key for the same variable would
  * make it impossible to load the prefix as environment variables.
  */
-async function resolveVariables(
-  { client, call }: Cluster,
-  file: FileContent,
-  prefix: string,
-): Promise<void> {
-  const { values, variables } = file;
+async function resolveVariables({ client, call }: TreeContext, file: FileContent): Promise<void> {
+  const { prefix, values, variables } = file;
   if (variables.size === 0) return;
   const matches: { readonly key: string }[] = [];
   for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
+    if (entry.type === 'group') continue;
+    const relativeKey = entry.key.slice(prefix.length);
+    const name = variableName(relativeKey);
     // Skip keys that the file sets by their exact name. If it has both http_proxy and HTTP_PROXY, the latter must not
     // be mapped to the key http_proxy.
-    if (
-      entry.type === 'group' ||
-      (values.has(entry.key) && !isVariable(entry.key.slice(prefix.length)))
-    )
-      continue;
-    if (variables.has(variableName(entry.key.slice(prefix.length)) ?? '')) matches.push(entry);
+    if (values.has(entry.key) && name !== relativeKey) continue;
+    if (variables.has(name ?? '')) matches.push(entry);
   }
   for (const [name, { key }] of byVariableName(matches, prefix)) file.rename(name, key);
-}
-
-function isVariable(name: string): boolean {
-  return variableName(name) === name;
 }
 
 /**
@@ -163,22 +137,13 @@ async function checkUpdates(
   const updated = changes.flatMap((change) => (change.action === 'update' ? [change.before] : []));
   const misread = updated.find(({ key }) => swallowed.has(key));
   if (misread !== undefined) {
-    throw new MokvError(
-      'USAGE',
-      `${quoted(misread.key)} has a value in the cluster but none in the file`,
-      {
-        hint: 'quote values that start with |, > or #; to clear the value, write ""',
-      },
-    );
+    const message = `${quoted(misread.key)} has a value in the cluster but none in the file`;
+    throw new MokvError('USAGE', message, {
+      hint: 'quote values that start with |, > or #; to clear the value, write ""',
+    });
   }
-  await noteKeys(
-    reporter,
-    updated.filter(({ key }) => blank.has(key)),
-    'will be cleared: no value in the file',
-  );
-  await noteKeys(
-    reporter,
-    updated.filter(({ leaseId, expiresAtMs }) => leaseId !== 0 || expiresAtMs !== undefined),
-    'will no longer expire: an update removes the TTL or lease',
-  );
+  const cleared = updated.filter(({ key }) => blank.has(key));
+  await noteKeys(reporter, cleared, 'will be cleared: no value in the file');
+  const expiring = updated.filter((item) => !isPermanent(item));
+  await noteKeys(reporter, expiring, 'will no longer expire: an update removes the TTL or lease');
 }

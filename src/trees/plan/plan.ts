@@ -75,11 +75,9 @@ export function buildTransaction(part: readonly PlannedChange[]): Transaction {
 export function splitPlan(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
   const parts = split(plan, keysMax);
   if (parts.length <= 1) return parts;
-  const rank = ({ action }: PlannedChange): number => Number(action === 'delete');
-  return split(
-    plan.toSorted((a, b) => rank(a) - rank(b)),
-    keysMax,
-  );
+  const writes = plan.filter(({ action }) => action !== 'delete');
+  const deletions = plan.filter(({ action }) => action === 'delete');
+  return split([...writes, ...deletions], keysMax);
 }
 
 function split(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {

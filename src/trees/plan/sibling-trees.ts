@@ -66,9 +66,6 @@ export function siblingError(
   const { prefix, affected, intended } = scope;
   const known = [...intended, ...affected];
   const tree = candidateTrees(prefix).find((one) => known.some((key) => key.startsWith(one)));
-  return new MokvError(
-    'USAGE',
-    `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${formatKeyCount(keys)}`,
-    { hint: siblingHint?.(tree ?? `${prefix}/`) },
-  );
+  const message = `the prefix ${quoted(prefix)} has no trailing separator, so this would also ${verb} ${formatKeyCount(keys)}`;
+  return new MokvError('USAGE', message, { hint: siblingHint?.(tree ?? `${prefix}/`) });
 }

@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { orFailure, wrapError } from '../../shared/failures.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import type { Cluster, TreeContext } from '../context.ts';
+import type { TreeContext } from '../context.ts';
 import { readItems } from '../read-items.ts';
 import { buildTransaction, type PlannedChange, plannedRevision } from './plan.ts';
 
@@ -28,7 +28,10 @@ export function needsProbe(changes: Changes): boolean {
  * detected by sending a compare-only transaction that just exceeds it. A status request is not used, because the user
  * may have permissions only on the keys.
  */
-export async function probeKeysMax({ client, call }: Cluster, changes: Changes): Promise<number> {
+export async function probeKeysMax(
+  { client, call }: TreeContext,
+  changes: Changes,
+): Promise<number> {
   const { compares } = buildTransaction(changes.slice(0, limits.shortTxnListMax + 1));
   const response = await orFailure(client.txn({ compares }, call));
   if (!(response instanceof MokvError)) return limits.txnListMax;
@@ -83,9 +86,9 @@ function progressText(done: number, total: number): string {
 }
 
 /** Rereads the keys to find the conflict, because a transaction doesn't report which comparison failed. */
-async function describeChangedKeys(cluster: Cluster, part: Changes): Promise<string> {
+async function describeChangedKeys(context: TreeContext, part: Changes): Promise<string> {
   const planned = part.map(({ key }) => key);
-  const now = await orFailure(readItems(cluster, planned));
+  const now = await orFailure(readItems(context, planned));
   if (now instanceof MokvError) return 'a key was';
   const keys = part
     .filter((change) => (now.get(change.key)?.modRevision ?? 0) !== plannedRevision(change))

@@ -2,20 +2,18 @@ import { rejectIfRestricted } from '../../client/keys/key-range.ts';
 import { hasKey, peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
-import type { Cluster } from '../context.ts';
+import type { TreeContext } from '../context.ts';
 import { candidateTrees, type SiblingOptions, siblingError } from '../plan/sibling-trees.ts';
-import {
-  formatSkippedKey,
-  planReversal,
-  type RevertPlan,
-  skippedKeysHint,
-} from './plan-reversal.ts';
 import { checkRemainder } from './remainder.ts';
 import {
   describeScope,
+  formatSkippedKey,
+  planReversal,
   type Reversal,
   type RevertContext,
+  type RevertPlan,
   type Scope,
+  skippedKeysHint,
   type UndoTarget,
   type Warning,
 } from './reversal.ts';
@@ -52,11 +50,8 @@ export async function prepareRevert(
     : rewind(context, scope, to));
   if (ifRev !== undefined) await checkLastRevision(context, scope, reversal, ifRev);
   const planned = planReversal(reversal.steps);
-  const {
-    plan,
-    skipped: [leftOut],
-    changedSince,
-  } = planned;
+  const { plan, skipped, changedSince } = planned;
+  const [leftOut] = skipped;
   if (leftOut && scope.key !== undefined)
     throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
       hint: skippedKeysHint([leftOut]),
@@ -70,19 +65,16 @@ export async function prepareRevert(
   if (siblings) throw siblings;
   if (changedSince.length > 0 && !force) {
     const keys = formatKeySamples(changedSince);
-    throw new MokvError(
-      'CONDITION_FAILED',
-      `cannot ${reversal.description} without discarding later changes to ${keys}`,
-      {
-        hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
-      },
-    );
+    const message = `cannot ${reversal.description} without discarding later changes to ${keys}`;
+    throw new MokvError('CONDITION_FAILED', message, {
+      hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
+    });
   }
   const remainder = await checkRemainder(context, { scope, reversal, plan, force });
   return { ...planned, scope, reversal, remainder };
 }
 
-async function checkReadable({ client, call }: Cluster, { range }: Scope): Promise<void> {
+async function checkReadable({ client, call }: TreeContext, { range }: Scope): Promise<void> {
   const hint = 'specify a key, or a --prefix that you have full read access to';
   await peek(client, range, {
     ...call,
@@ -91,13 +83,13 @@ async function checkReadable({ client, call }: Cluster, { range }: Scope): Promi
 }
 
 async function checkLastRevision(
-  cluster: Cluster,
+  context: TreeContext,
   scope: Scope,
   { steps }: Reversal,
   expected: number,
 ): Promise<void> {
   const last =
-    steps[0]?.now?.modRevision ?? (await new RevisionLog(cluster, scope.range).last())?.revision;
+    steps[0]?.now?.modRevision ?? (await new RevisionLog(context, scope.range).last())?.revision;
   if (last === expected) return;
   const message = `the last change to ${describeScope(scope)} was not at revision ${expected}`;
   throw new MokvError('CONDITION_FAILED', message, {
@@ -110,16 +102,13 @@ async function checkLastRevision(
  * folder must contain keys either now or after the revert.
  */
 async function existingTrees(
-  { client, call }: Cluster,
+  { client, call }: TreeContext,
   prefix: string,
   { steps }: Reversal,
 ): Promise<string[]> {
   for (const tree of candidateTrees(prefix)) {
-    if (
-      steps.some(({ key }) => key.startsWith(tree)) ||
-      (await hasKey(client, { prefix: tree }, call))
-    )
-      return [tree];
+    const isReverted = steps.some(({ key }) => key.startsWith(tree));
+    if (isReverted || (await hasKey(client, { prefix: tree }, call))) return [tree];
   }
   return [];
 }

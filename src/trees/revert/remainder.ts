@@ -6,11 +6,11 @@ import { baseRevisionOf } from '../../shared/keys/changeset.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { commonPrefix } from '../../shared/text/common-prefix.ts';
-import type { Cluster } from '../context.ts';
+import type { TreeContext } from '../context.ts';
 import type { Plan } from '../plan/plan.ts';
-import { readItems } from '../read-items.ts';
-import { haveSameValue, isPermanent } from './plan-reversal.ts';
+import { isPermanent, readItems } from '../read-items.ts';
 import {
+  haveSameValue,
   isInScope,
   type Reversal,
   type RevertContext,
@@ -54,12 +54,8 @@ async function checkUndoRemainder(
     (other) => actionIdOf(other) === actionIdOf(last),
   );
   const undone = new Set(reversal.undone.map((one) => one.revision));
-  const isUndone = (change: KeyChange): boolean =>
-    undone.has(change.revision) && isInScope(scope, change.key);
-  const rest = await filterEffective(
-    context,
-    changes.filter((change) => !isUndone(change)),
-  );
+  const kept = changes.filter((one) => !(undone.has(one.revision) && isInScope(scope, one.key)));
+  const rest = await filterEffective(context, kept);
   if (rest.length === 0) {
     const message =
       `the revert may be incomplete: revision ${revision} may include changes that were compacted ` +
@@ -72,26 +68,15 @@ async function checkUndoRemainder(
   const lost = findRenameSources(changes, rest, replaced);
   const restScope = isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest);
   const command = context.suggest('revert', restScope, undoTargetOf(last));
-  if (force || !isTreeMove(lost, replaced)) return [remainderWarning(rest, isComplete, command)];
+  if (force || !isTreeMove(lost, replaced)) {
+    const message = `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`;
+    return [{ message, hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}` }];
+  }
   const fix = isComplete ? 'undo the whole rename' : 'first restore the original keys';
-  throw new MokvError(
-    'CONDITION_FAILED',
-    `revision ${revision} looks like a rename of ${changedKeysText(lost)}; reverting would delete the renamed keys without restoring the originals`,
-    {
-      hint: `add --force to proceed anyway, or ${fix}: ${command}`,
-    },
-  );
-}
-
-function remainderWarning(
-  rest: readonly KeyChange[],
-  isComplete: boolean,
-  command: string,
-): Warning {
-  return {
-    message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`,
-    hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
-  };
+  const message = `revision ${revision} looks like a rename of ${changedKeysText(lost)}; reverting would delete the renamed keys without restoring the originals`;
+  throw new MokvError('CONDITION_FAILED', message, {
+    hint: `add --force to proceed anyway, or ${fix}: ${command}`,
+  });
 }
 
 /**
@@ -155,14 +140,14 @@ async function readChanges(
  * their previous value.
  */
 async function filterEffective(
-  cluster: Cluster,
+  context: TreeContext,
   changes: readonly KeyChange[],
 ): Promise<KeyChange[]> {
   const firsts = [...Map.groupBy(changes, ({ key }) => key).values()]
     .flatMap((keyChanges) => keyChanges.slice(0, 1))
     .filter(({ item, previous }) => isPermanent(item) || isPermanent(previous));
   const keys = firsts.map(({ key }) => key);
-  const present = await readItems(cluster, keys);
+  const present = await readItems(context, keys);
   return firsts.filter(({ key, previous }) => !haveSameValue(present.get(key), previous));
 }
 

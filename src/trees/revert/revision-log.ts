@@ -1,6 +1,16 @@
 import { extractChanges, type KeyChange } from '../../client/keys/key-changes.ts';
-import type { Author, HistoryOptions, KeyRange, LeasedSpans } from '../../client/kv-api.ts';
-import type { Cluster } from '../context.ts';
+import { peek } from '../../client/keys/read-keys.ts';
+import type {
+  Author,
+  HistoryMessage,
+  Item,
+  KeyRange,
+  LeasedSpans,
+  ReadOptions,
+} from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import type { TreeContext } from '../context.ts';
 
 /** The changes that one revision made within a range. */
 export interface Revision {
@@ -16,21 +26,18 @@ export class RevisionLog implements AsyncIterable<Revision> {
   /** Whether the user's permissions may hide changes. */
   isRestricted = false;
   leased: LeasedSpans | undefined;
-  readonly #client: Cluster['client'];
-  readonly #range: KeyRange;
-  readonly #options: HistoryOptions;
+  readonly #read: () => AsyncIterable<HistoryMessage>;
 
-  constructor({ client, call }: Cluster, range: KeyRange, fromRevision = 1) {
+  constructor({ client, call }: TreeContext, range: KeyRange, fromRevision = 1) {
     const onRestricted = (): void => {
       this.isRestricted = true;
     };
-    this.#client = client;
-    this.#range = range;
-    this.#options = { ...call, fromRevision, previous: true, onRestricted };
+    const options = { ...call, fromRevision, previous: true, onRestricted };
+    this.#read = () => client.history(range, options);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Revision, void, void> {
-    for await (const message of this.#client.history(this.#range, this.#options)) {
+    for await (const message of this.#read()) {
       if (message.type === 'start') {
         this.completeFrom = message.completeFrom;
         this.leased = message.leased;
@@ -59,4 +66,31 @@ export class RevisionLog implements AsyncIterable<Revision> {
  */
 export function actionIdOf({ revision, author }: Pick<KeyChange, 'revision' | 'author'>): string {
   return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;
+}
+
+/** Reads a range into a map indexed by raw key bytes, as latin1 strings. */
+export async function readRangeItems(
+  { client, call }: TreeContext,
+  range: KeyRange,
+  read: ReadOptions = call,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const entry of client.rangeAll(range, read)) {
+    if (entry.type === 'item')
+      items.set(Buffer.from(entry.rawKey ?? entry.key).toString('latin1'), entry);
+  }
+  return items;
+}
+
+/**
+ * Whether the revision is still in the store's full history. After compaction, only versions kept by retention rules
+ * remain.
+ */
+export async function isInHistory(
+  { client, call }: TreeContext,
+  range: KeyRange,
+  revision: number,
+): Promise<boolean> {
+  const read = await orFailure(peek(client, range, { ...call, revision }), ['COMPACTED']);
+  return !(read instanceof MokvError);
 }

@@ -5,19 +5,25 @@ import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import { count } from '../../shared/text/quantity.ts';
-import type { Cluster } from '../context.ts';
-import { readItems } from '../read-items.ts';
-import { isInHistory, readRangeItems } from './past-items.ts';
-import { haveSameValue, isPermanent, type RevertStep } from './plan-reversal.ts';
+import type { TreeContext } from '../context.ts';
+import { isPermanent, readItems } from '../read-items.ts';
 import {
   describeScope,
+  haveSameValue,
   type Reversal,
   type RevertContext,
+  type RevertStep,
   type Scope,
   type UndoTarget,
   type Warning,
 } from './reversal.ts';
-import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
+import {
+  actionIdOf,
+  isInHistory,
+  type Revision,
+  RevisionLog,
+  readRangeItems,
+} from './revision-log.ts';
 
 const limits = {
   /**
@@ -216,7 +222,7 @@ async function noChangeError(
  * rules may have kept only some of a revision's changes.
  */
 async function checkHistoryAvailable(
-  { client, call }: Cluster,
+  { client, call }: TreeContext,
   scope: Scope,
   first: number,
   last: number,
@@ -286,5 +292,5 @@ async function retainedItems(
   revision: number,
 ): Promise<Map<string, Item> | undefined> {
   if (await isInHistory(context, range, revision)) return undefined;
-  return readRangeItems(context.client, range, { ...context.call, revision, kept: true });
+  return readRangeItems(context, range, { ...context.call, revision, kept: true });
 }

@@ -1,4 +1,5 @@
 import type { KeyChange } from '../../../client/keys/key-changes.ts';
+import { authorFields, keyFields, metaFields, valueFields } from '../../../shared/keys/key-json.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { plain, textOf } from '../../../terminal/styled-text.ts';
 import type { PlannedChange } from '../../../trees/plan/plan.ts';
@@ -7,8 +8,12 @@ import { isJson } from '../../output/output.ts';
 import { writeStyledLines } from '../../output/styled-output.ts';
 import { renderValue } from '../../output/value-output.ts';
 import { printPlan } from '../files/plan-output.ts';
-import { isHumanOutput, type RecordOptions, RecordPrinter } from '../record-printer.ts';
-import { toChangeRecord } from './change-output.ts';
+import {
+  isHumanOutput,
+  type KeyRecord,
+  type RecordOptions,
+  RecordPrinter,
+} from '../record-printer.ts';
 
 export interface ChangeOptions extends RecordOptions {
   readonly diff?: boolean | undefined;
@@ -69,4 +74,26 @@ function toPlannedChange({ key, item, previous: before }: KeyChange): PlannedCha
   if (item === undefined) return before && { action: 'delete', key, before };
   if (before) return { action: 'update', key, before, after: item.value };
   return item.version === 1 ? { action: 'create', key, after: item.value } : undefined;
+}
+
+/** Builds the output record: revision, type, key, and the value or "expired". */
+function toChangeRecord(change: KeyChange): KeyRecord {
+  const { type, key, rawKey, revision, item, initial, expired, author, previous } = change;
+  const after = expired ? 'expired' : item?.value;
+  const fields = () =>
+    item
+      ? { ...valueFields(item.value), ...metaFields(item), initial }
+      : { rev: revision, expired: expired || undefined, ...authorFields(author) };
+  return {
+    key,
+    rawKey,
+    before: `${revision}\t${type}\t`,
+    after,
+    json: () => ({
+      type,
+      ...keyFields(change),
+      ...fields(),
+      previous: previous && valueFields(previous.value),
+    }),
+  };
 }

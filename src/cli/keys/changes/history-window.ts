@@ -1,6 +1,5 @@
 import { extractChanges, type KeyChange } from '../../../client/keys/key-changes.ts';
-import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
-import { peek } from '../../../client/keys/read-keys.ts';
+import { peek, type RevisionOrTime } from '../../../client/keys/read-keys.ts';
 import type {
   CallOptions,
   HistoryMessage,

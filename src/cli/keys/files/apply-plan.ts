@@ -58,28 +58,17 @@ export async function applyPlan(
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
   await printPlan(run, whole);
   await explain?.();
-  const steps = [
-    { run, changes: plan.changes, question, retryHint },
-    ...(afterwards ? [afterwards] : []),
-  ];
-  const splitSteps = await planRevisions(
-    run,
-    steps.filter(({ changes }) => changes.length > 0),
-  );
-  const rev = run.options.dryRun ? undefined : await executeSteps(splitSteps, whole.changes.length);
-  await printOutcome(
-    run,
-    whole,
-    { rev, revisions: splitSteps.flatMap(({ parts }) => parts).length },
-    details,
-  );
+  const main = { run, changes: plan.changes, question, retryHint };
+  const { steps, revisions } = await planRevisions(run, afterwards ? [main, afterwards] : [main]);
+  const rev = run.options.dryRun ? undefined : await executeSteps(steps, whole.changes.length);
+  await printOutcome(run, whole, { rev, revisions }, details);
 }
 
 /** Splits the changes into transactions that fit the cluster's limits, and warns if more than one is needed. */
-async function planRevisions(run: Run, steps: readonly Step[]): Promise<SplitStep[]> {
+async function planRevisions(run: Run, steps: readonly Step[]) {
   const splitSteps: SplitStep[] = [];
   let why = 'a transaction cannot span two contexts';
-  for (const step of steps) {
+  for (const step of steps.filter(({ changes }) => changes.length > 0)) {
     const keysMax = needsProbe(step.changes)
       ? await withTreeContext(step.run, (context) => probeKeysMax(context, step.changes))
       : limits.txnListMax;
@@ -89,14 +78,10 @@ async function planRevisions(run: Run, steps: readonly Step[]): Promise<SplitSte
     const until = keysMax < limits.txnListMax ? ' until all nodes are upgraded' : '';
     why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(keysMax, 'key')}${until}`;
   }
-  const { length } = splitSteps.flatMap(({ parts }) => parts);
-  if (length > 1)
-    await printWarning(
-      run,
-      `this change needs ${length} revisions, so readers may see intermediate states`,
-      why,
-    );
-  return splitSteps;
+  const revisions = splitSteps.flatMap(({ parts }) => parts).length;
+  const warning = `this change needs ${revisions} revisions, so readers may see intermediate states`;
+  if (revisions > 1) await printWarning(run, warning, why);
+  return { steps: splitSteps, revisions };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
-import { compareTrees, readSource } from '../../../trees/plan/compare-trees.ts';
 import type { PlannedChange } from '../../../trees/plan/plan.ts';
+import { compareTrees, readSource } from '../../../trees/plan/plan-copy.ts';
 import type { FilePlan } from '../../../trees/plan/plan-file.ts';
 import { argument } from '../../arguments/flags.ts';
 import { defineCommand, type Run } from '../../command-context.ts';
@@ -80,23 +80,13 @@ async function buildDiffPlan(
     return planPath(run, first);
   }
   if (second === undefined || prefix !== undefined) {
-    throw new MokvError(
-      'USAGE',
-      '-r requires two prefix arguments and cannot be used with --prefix',
-      {
-        hint: 'example: mokv diff -r cfg/staging/ cfg/prod/',
-      },
-    );
+    const message = '-r requires two prefix arguments and cannot be used with --prefix';
+    throw new MokvError('USAGE', message, { hint: 'example: mokv diff -r cfg/staging/ cfg/prod/' });
   }
   const { format, document, var: variables } = run.options;
   if (format || document || variables) {
-    throw new MokvError(
-      'USAGE',
-      '--format, --document and --var apply only to files and cannot be used with -r',
-      {
-        hint: 'use -o to set the output format',
-      },
-    );
+    const message = '--format, --document and --var apply only to files and cannot be used with -r';
+    throw new MokvError('USAGE', message, { hint: 'use -o to set the output format' });
   }
   const [from, to] = [resolveTree(run, first, fromContext), resolveTree(run, second, toContext)];
   const source = await withTreeContext(from.run, (context) => readSource(context, from));

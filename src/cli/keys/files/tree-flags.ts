@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { checkText } from '../../../shared/keys/check-key.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { Tree } from '../../../trees/plan/compare-trees.ts';
+import type { Tree } from '../../../trees/plan/plan-copy.ts';
 import { treePrefix } from '../../../trees/tree-prefix.ts';
 import { flag, type OptionsOf } from '../../arguments/flags.ts';
 import { type Run, withOptions } from '../../command-context.ts';

@@ -2,13 +2,15 @@ import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
+import type { PreparedRevert } from '../../../trees/revert/prepare-revert.ts';
 import {
+  type Destination,
   formatSkippedKey,
   isUntouched,
+  type RevertTarget,
+  type Scope,
   skippedKeysHint,
-} from '../../../trees/revert/plan-reversal.ts';
-import type { PreparedRevert } from '../../../trees/revert/prepare-revert.ts';
-import type { Destination, RevertTarget, Scope } from '../../../trees/revert/reversal.ts';
+} from '../../../trees/revert/reversal.ts';
 import type { LocalRun } from '../../command-context.ts';
 import { formatStderrMessage, printNote, printWarning, write } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
@@ -41,11 +43,8 @@ export async function printExplanation(
   const hint =
     (scope.key ?? scope.range.prefix) &&
     `to find another revision for --to: ${suggestCommand(run, 'history', scope)}`;
-  await printWarning(
-    run,
-    `nothing to revert: ${explainEmptyPlan(revert)}`,
-    skipped.length > 0 ? undefined : hint,
-  );
+  const warning = `nothing to revert: ${explainEmptyPlan(revert)}`;
+  await printWarning(run, warning, skipped.length > 0 ? undefined : hint);
 }
 
 /** Builds a suggested command line for a hint. */

@@ -7,11 +7,11 @@ import { prepareRevert } from '../../../trees/revert/prepare-revert.ts';
 import type { Scope } from '../../../trees/revert/reversal.ts';
 import { parseRevisionOrTime } from '../../arguments/as-of-options.ts';
 import { requireConfirmable } from '../../arguments/confirm.ts';
-import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, parseWholeNumber } from '../../arguments/flags.ts';
 import { ifRevFlag } from '../../arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../command-context.ts';
 import { applyFlags, applyPlan } from '../files/apply-plan.ts';
+import { withTreeContext } from '../files/tree-context.ts';
 import { siblingHint, siblingsFlag } from '../files/tree-flags.ts';
 import { folderHint } from '../folder-hint.ts';
 import { parsePrefixSelection } from '../key-selection.ts';
@@ -57,27 +57,25 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
   if (!options.dryRun) requireConfirmable(run, 'revert');
   const suggest = suggestCommand.bind(undefined, run);
   const request = { ...options, siblingHint: siblingHint(run, 'revert') };
-  const prepared = await withTransferClient(run, (client, call) =>
-    prepareRevert({ client, call, suggest }, scope, request).catch(async (error: unknown) => {
+  const prepared = await withTreeContext(run, (context) =>
+    prepareRevert({ ...context, suggest }, scope, request).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
+      const { client, call } = context;
       const rest = options.to === undefined ? '' : '--to WHEN';
       const hintRequest = { keys: [scope.key], command: 'revert --prefix', rest };
       throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
     }),
   );
   const { plan, reversal } = prepared;
-  await applyPlan(
-    withOptions(run, { ...options, note: options.note ?? reversal.description }),
-    plan,
-    {
-      question: `Revert ${count(plan.changes.length, 'key')}?`,
-      // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
-      // be a partial write by this revert.
-      retryHint: `retry with: ${suggest('revert', scope, reversal.target)}${options.force ? ' --force' : ''}`,
-      explain: () => printExplanation(run, prepared),
-      details: toJsonDetails(prepared),
-    },
-  );
+  const note = options.note ?? reversal.description;
+  await applyPlan(withOptions(run, { ...options, note }), plan, {
+    question: `Revert ${count(plan.changes.length, 'key')}?`,
+    // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
+    // be a partial write by this revert.
+    retryHint: `retry with: ${suggest('revert', scope, reversal.target)}${options.force ? ' --force' : ''}`,
+    explain: () => printExplanation(run, prepared),
+    details: toJsonDetails(prepared),
+  });
 }
 
 function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): Scope {

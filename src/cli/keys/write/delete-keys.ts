@@ -88,13 +88,10 @@ async function rejectPatterns(
   if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
   for (const key of keys) {
     if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
-    throw new MokvError(
-      'USAGE',
-      `key ${quoted(key)} not found (wildcards are not expanded); nothing was deleted`,
-      {
-        hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
-      },
-    );
+    const message = `key ${quoted(key)} not found (wildcards are not expanded); nothing was deleted`;
+    throw new MokvError('USAGE', message, {
+      hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
+    });
   }
 }
 

@@ -4,7 +4,7 @@ import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { noteKeys } from '../../../trees/context.ts';
-import type { Plan, PlannedChange } from '../../../trees/plan/plan.ts';
+import type { Plan } from '../../../trees/plan/plan.ts';
 import {
   type CopyOptions,
   noteNewKeys,
@@ -46,12 +46,8 @@ export async function copyTree(run: Run<MoveOptions>, from: string, to: string):
     (prune && '--prune') || (overwrite && '--overwrite') || (replaceLists && '--replace-lists');
   if (destructiveFlag && !dryRun) requireConfirmable(run, destructiveFlag);
   const { items, plan } = await planTarget(source, target, { ...run.options, isRename: false });
-  if (!keepTtl)
-    await noteKeys(
-      reporterOf(run),
-      filterExpiring(items),
-      'copied without TTL; use --keep-ttl to preserve it',
-    );
+  const losingTtl = keepTtl ? [] : filterExpiring(items);
+  await noteKeys(reporterOf(run), losingTtl, 'copied without TTL; use --keep-ttl to preserve it');
   const question = destructiveFlag ? buildPrompt(plan, target) : undefined;
   await applyPlan(target.run, plan, { question });
 }
@@ -65,9 +61,7 @@ export async function renameTree(run: Run<MoveOptions>, from: string, to: string
   const { source, target } = await resolveTrees(run, from, to);
   if (!dryRun) requireConfirmable(run, 'rename -r');
   const { items, plan } = await planTarget(source, target, { ...run.options, isRename: true });
-  const changes = items.map(
-    (before): PlannedChange => ({ action: 'delete', key: before.key, before }),
-  );
+  const changes = items.map((before) => ({ action: 'delete', key: before.key, before }) as const);
   const question = `Move ${count(items.length, 'key')} from ${source.name} to ${target.name}?`;
   if (fromContext === toContext) {
     await applyPlan(target.run, { ...plan, changes: [...plan.changes, ...changes] }, { question });
