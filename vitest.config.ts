@@ -19,7 +19,26 @@ const oneProcess = {
   isolate: false,
   testTimeout: 50_000,
   hookTimeout: 50_000,
-  setupFiles: 'test/support/compare-buffers.ts',
+  setupFiles: ['compare-buffers', 'restore-option-names', 'skip-fsync'].map(
+    (name) => `test/support/setup/${name}.ts`,
+  ),
+  // Node loads the source itself. Vite's runner is slower to load it, and turns each use of an import into a getter call.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: [
+    '--import=./test/support/setup/load-modules.ts',
+    '--conditions=mokv-source',
+    '--no-deprecation',
+    // With V8's defaults, a third of the CPU time goes to garbage collection and to optimizing code that runs briefly.
+    '--min-semi-space-size=32',
+    '--initial-old-space-size=512',
+    '--external-memory-accounted-in-global-limit',
+    '--single-threaded-gc',
+    '--no-memory-reducer',
+    '--no-flush-bytecode',
+    '--max-opt=2',
+  ],
+  // The same build of React as in the bundle.
+  env: { NODE_ENV: 'production' },
 };
 
 /** Simulations need a long timeout, because .ci/run runs them at low CPU priority. */

@@ -19,24 +19,19 @@ import {
   expect,
   it,
   onTestFinished,
-  vi,
 } from 'vitest';
 import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
 import { kvService } from '../../api/services.ts';
 import type { MokvError } from '../../shared/errors.ts';
-import type * as Library from '../connect.ts';
+import { connect } from '../connect.ts';
 import type { KvClient } from '../kv-client.ts';
 
 const item = { key: 'k', value: Buffer.from('v') };
-let connect: typeof Library.connect;
 let home: string;
 let server: FakeServer;
 const clients: KvClient[] = [];
 
 beforeAll(async () => {
-  // Reload the modules, because other tests run CLI commands, which replace the option names in hints with flags.
-  vi.resetModules();
-  ({ connect } = await import('../connect.ts'));
   home = await makeIdentities();
 });
 
