@@ -75,7 +75,7 @@ export async function makeIdentities(): Promise<string> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-test-'));
   const directory = join(home, '.mokv');
   const set = { directory, nodeId: 'n1', hosts: [], profiles: builtInProfiles, now: new Date() };
-  await createIdentitySet(set);
+  await createIdentitySet({ ...set, isTemporary: true });
   return home;
 }
 

@@ -66,7 +66,7 @@ import {
   localKeyChanges,
   unsharedState,
 } from './fake-ports.ts';
-import { type ClientIdentity, TestAuthority } from './tls-identities.ts';
+import { type ClientIdentity, ServerIdentity, type TestAuthority } from './tls-identities.ts';
 import { tokenClient } from './token-client.ts';
 
 export interface TestServerOptions {
@@ -116,6 +116,7 @@ export class TestServer {
   readonly readiness: Readiness;
   readonly users: ClusterUsers;
   reloadFailures = 0;
+  readonly #identity: ServerIdentity;
   #authorization: Authorization | undefined;
   /** A lazy proxy for services that are constructed before the authorization is opened. */
   readonly #access = lateAuthorization(() => this.authorization);
@@ -126,7 +127,7 @@ export class TestServer {
   readonly #clients: Client[] = [];
 
   private constructor(
-    authority: TestAuthority,
+    identity: ServerIdentity,
     directory: string,
     {
       moreRpcs = [],
@@ -140,6 +141,8 @@ export class TestServer {
     this.node = fakeNode;
     this.users = new ClusterUsers(fakeNode, this.#access, takesTokens);
     this.audit = audit ?? new FakeAudit();
+    const { authority } = identity;
+    this.#identity = identity;
     this.authority = authority;
     this.directory = directory;
     this.readiness = new Readiness(this.node, 10);
@@ -219,7 +222,7 @@ export class TestServer {
     ...parts
   }: TestServerOptions): Promise<TestServer> {
     const directory = await promises.mkdtemp(join(tmpdir(), 'mokv-testServer-'));
-    const testServer = new TestServer(await TestAuthority.create(), directory, {
+    const testServer = new TestServer(await ServerIdentity.take(), directory, {
       ...parts,
       policy,
     });
@@ -310,6 +313,7 @@ export class TestServer {
     this.readiness.close();
     this.statistics.close();
     await promises.rm(this.directory, { recursive: true });
+    this.#identity.release();
   }
 
   async #start(host: string): Promise<void> {
@@ -341,7 +345,7 @@ export class TestServer {
     this.#gate = interceptor;
     this.#ownCalls = new ForwardedCalls(this.rpcs, interceptor);
     this.#server = startGrpcServer({
-      credentials: await this.authority.server(),
+      credentials: this.#identity.credentials,
       rpcs: this.rpcs,
       probes: this.probes,
       gateway: lazyGateway(log),

@@ -104,6 +104,34 @@ export class TestAuthority {
   }
 }
 
+/** Less than a server certificate is backdated by, and far less than it is valid for. */
+const reusableMs = 4 * 60_000;
+
+/** A CA and a server certificate from it. Issuing them takes longer than most tests, so servers take turns with them. */
+export class ServerIdentity {
+  static readonly #unused: ServerIdentity[] = [];
+  readonly authority: TestAuthority;
+  readonly credentials: TlsCredentials;
+  readonly #createdMs = Date.now();
+
+  private constructor(authority: TestAuthority, credentials: TlsCredentials) {
+    this.authority = authority;
+    this.credentials = credentials;
+  }
+
+  /** Returns an identity that no running server has, and that is valid even if the test has set the clock. */
+  static async take(): Promise<ServerIdentity> {
+    const unused = ServerIdentity.#unused.pop();
+    if (unused && Math.abs(Date.now() - unused.#createdMs) < reusableMs) return unused;
+    const authority = await TestAuthority.create();
+    return new ServerIdentity(authority, await authority.server());
+  }
+
+  release(): void {
+    ServerIdentity.#unused.push(this);
+  }
+}
+
 function commonName(value: string): NamePart[] {
   return [{ field: 'CN', value }];
 }
