@@ -122,7 +122,7 @@ it.each(['mokv', 'grpc-js'])('a TLS client reports a plaintext server: %s', asyn
 });
 
 async function plainClient(endpoint: string): Promise<KvClient> {
-  const client = await connect(endpoint, { tls: false });
+  const client = await connect(endpoint, { tls: false, failFast: true });
   clients.push(client);
   return client;
 }

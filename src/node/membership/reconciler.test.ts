@@ -1,12 +1,14 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import { until } from '../../../test/support/poll.ts';
+import { advanceUntil, fakeClockForEachTest } from '../../../test/support/fake-clock.ts';
 import { healthyNodeFields } from '../../../test/support/raft/leader-status.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
 import { buildGossipTags, MembershipReconciler } from './reconciler.ts';
+
+fakeClockForEachTest();
 
 /** In-memory gossip pool and Raft, in which membership changes apply immediately. */
 class World {
@@ -118,9 +120,9 @@ describe('invited nodes', () => {
     world.run('n1');
   }
 
-  const joined = (id: string) => until(`${id} to join`, () => !world.tag(id, 'join') || undefined);
+  const joined = (id: string) => advanceUntil(`${id} to join`, () => !world.tag(id, 'join'));
   const pendingCount = (count: number) =>
-    until('the list to shrink', () => world.pending.names.length === count || undefined);
+    advanceUntil('the list to shrink', () => world.pending.names.length === count);
 
   it('stay non-voters until three nodes have caught up', async () => {
     invite('n2', 'n3');
@@ -129,7 +131,7 @@ describe('invited nodes', () => {
       world.run(id, id);
       await joined(id);
     }
-    await until('the next poll', () => !world.tag('n1', 'joined') || undefined);
+    await advanceUntil('the next poll', () => !world.tag('n1', 'joined'));
     expect(world.changes).toEqual(['stage n2', 'stage n3']);
     world.lagging.clear();
     await pendingCount(0);
@@ -148,8 +150,8 @@ describe('invited nodes', () => {
       buildGossipTags({ rpcAddress: 'n3:8400', joinToken: undefined, memory: 'new' }, []),
     );
     world.run('n4', 'token', true);
-    await until('a poll', () => world.changes.includes('stage n4') || undefined);
-    await until('the next poll', () => !world.tag('n4', 'join_nonvoter') || undefined);
+    await advanceUntil('a poll', () => world.changes.includes('stage n4'));
+    await advanceUntil('the next poll', () => !world.tag('n4', 'join_nonvoter'));
     expect(world.changes).toEqual(['stage n4']);
     world.run('n3');
     await pendingCount(0);
@@ -201,9 +203,9 @@ describe('MembershipReconciler', () => {
     world = new World();
     world.run('n1');
     world.run('n2', 'token');
-    await until('the wish to be fulfilled', () => world.changes.length > 0 || undefined);
-    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
-    await until('the leader to take its tag back', () => !world.tag('n1', 'joined') || undefined);
+    await advanceUntil('the wish to be fulfilled', () => world.changes.length > 0);
+    await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
+    await advanceUntil('the leader to take its tag back', () => !world.tag('n1', 'joined'));
     expect(world.changes).toEqual(['add n2']);
     expect(world.deeds).toEqual(['AddMember n2']);
   });
@@ -216,7 +218,7 @@ describe('MembershipReconciler', () => {
     ];
     world.run('n1');
     world.run('n2');
-    await until('the move', () => world.servers[0]?.address === 'n1:8400' || undefined);
+    await advanceUntil('the move', () => world.servers[0]?.address === 'n1:8400');
     expect(world.servers.map(({ address }) => address)).toEqual(['n1:8400', 'n2:8400']);
     expect(world.deeds.toSorted()).toEqual(['MoveMember n1', 'MoveMember n2']);
   });
@@ -228,7 +230,7 @@ describe('MembershipReconciler', () => {
     world.run('n2', 'token');
     world.run('n3', 'done');
     world.members.set('n4', new Map([['joined', 'done']]));
-    await until('a poll of all', () => !world.tag('n3', 'join') || undefined);
+    await advanceUntil('a poll of all', () => !world.tag('n3', 'join'));
     expect(world.changes).toEqual([]);
   });
 
@@ -238,7 +240,7 @@ describe('MembershipReconciler', () => {
     world.blank.add('n2');
     world.run('n1');
     world.run('n2', 'token');
-    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+    await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
     expect(world.changes).toEqual(['demote n2', 'add n2']);
     expect(world.deeds).toEqual(['ReplaceMember n2']);
   });
@@ -248,7 +250,7 @@ describe('MembershipReconciler', () => {
     world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
     world.run('n1');
     world.run('n2', 'token');
-    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+    await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
     expect(world.changes).toEqual(['add n2']);
   });
 
@@ -257,7 +259,7 @@ describe('MembershipReconciler', () => {
     world.servers = [server('n1'), server('n2')];
     world.run('n1');
     world.run('n2', 'token');
-    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+    await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
     expect(world.changes).toEqual([]);
   });
 
@@ -266,7 +268,7 @@ describe('MembershipReconciler', () => {
     world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
     world.run('n2', 'token');
     expect(world.tag('n2', 'join')).toBe('token');
-    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+    await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
   });
 
   it('promotes other nodes while one identity check hangs', async () => {
@@ -274,7 +276,7 @@ describe('MembershipReconciler', () => {
     world.hanging.add('n2');
     world.run('n1');
     for (const id of ['n2', 'n3', 'n4']) world.run(id, `token of ${id}`);
-    await until('the others to be added', () => world.changes.length > 1 || undefined);
+    await advanceUntil('the others to be added', () => world.changes.length > 1);
     expect(world.changes).toEqual(['add n3', 'add n4']);
   });
 
@@ -291,7 +293,7 @@ describe('MembershipReconciler', () => {
     await expect.poll(warnings).toHaveLength(1);
     world.members.delete('n2');
     world.run('n3', 'other');
-    await until('a later poll', () => world.changes.length > 0 || undefined);
+    await advanceUntil('a later poll', () => world.changes.length > 0);
     world.members.set('n2', tags);
     await expect.poll(warnings).toHaveLength(2);
   });
@@ -301,7 +303,7 @@ describe('MembershipReconciler', () => {
     world.refusals = 1;
     world.run('n1');
     world.run('n2', 'token');
-    await until('the second attempt', () => world.changes.length > 0 || undefined);
+    await advanceUntil('the second attempt', () => world.changes.length > 0);
     expect(world.log.lines[0]).toEqual({
       level: 'warn',
       facts: { member: 'n2', step: 'add', reason: 'not now', delayMs: 1000 },

@@ -30,10 +30,19 @@ export async function readSharedFiles(machine: Machine) {
   };
 }
 
+/** Earlier results of `trusts`, by file contents. The model asks about every pair of members at each step. */
+const verified = new Map<string, boolean>();
+
 /** Whether `verifier` trusts the peer certificate of `holder`. */
 export async function trusts(verifier: Machine, holder: Machine): Promise<boolean> {
   const bundle = await readFile(join(verifier.certDir, 'ca.pem'), 'utf8');
-  const peer = new X509Certificate(await readFile(join(holder.certDir, 'peer.pem')));
+  const peer = await readFile(join(holder.certDir, 'peer.pem'), 'utf8');
+  const isTrusted = verified.get(bundle + peer) ?? isIssuedBy(bundle, new X509Certificate(peer));
+  verified.set(bundle + peer, isTrusted);
+  return isTrusted;
+}
+
+function isIssuedBy(bundle: string, certificate: X509Certificate): boolean {
   const authorities = bundle.split(/(?=-----BEGIN)/).map((pem) => new X509Certificate(pem));
-  return authorities.some(({ publicKey }) => peer.verify(publicKey));
+  return authorities.some(({ publicKey }) => certificate.verify(publicKey));
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
-import { until } from '../../../../test/support/poll.ts';
+import { advanceUntil, fakeClockForEachTest } from '../../../../test/support/fake-clock.ts';
 import { modelText } from '../../../pki/default-acl.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import {
@@ -12,6 +12,8 @@ import {
   openAuthorization,
   permissionDenied,
 } from './authorization.ts';
+
+fakeClockForEachTest();
 
 const onlyFile = { subjects: new Map(), mayBeStaleFor: () => false };
 
@@ -116,7 +118,7 @@ describe('openAuthorization', () => {
     const opened = await open();
     const kept = opened.activeRules;
     await promises.writeFile(files.policyFile, next);
-    await until('the refused reload', () => failures > 0 || undefined);
+    await advanceUntil('the refused reload', () => failures > 0);
     const reason = `${files.policyFile} would leave the cluster without an admin`;
     expect(opened.activeRules).toEqual({ ...kept, refusal: reason });
     expect(opened.policy.allowsCluster('alice', 'admin')).toBe(true);
@@ -167,7 +169,7 @@ describe('openAuthorization', () => {
     expect(mayConsume(opened)).toBe(true);
     await promises.writeFile(`${files.policyFile}.new`, 'p, bob, a, consume\n');
     await promises.rename(`${files.policyFile}.new`, files.policyFile);
-    await until('the new policy', () => !mayConsume(opened) || undefined);
+    await advanceUntil('the new policy', () => !mayConsume(opened));
     expect(opened.policy.allowsKey('bob', 'consume', 'a')).toBe(true);
     expect(failures).toBe(0);
   });
@@ -175,7 +177,7 @@ describe('openAuthorization', () => {
   it('keeps the old policy when the new file is invalid, and loads the fixed one', async () => {
     const opened = await open();
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\np, al');
-    await until('the failed reload', () => failures > 0 || undefined);
+    await advanceUntil('the failed reload', () => failures > 0);
     expect(mayConsume(opened)).toBe(true);
     expect(opened.policy.allowsKey('bob', 'consume', 'a')).toBe(false);
     expect(log.lines.at(-1)).toMatchObject({
@@ -183,7 +185,7 @@ describe('openAuthorization', () => {
       facts: { reason: expect.stringContaining('policy.csv:2: 1 fields after "p"') },
     });
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\n');
-    await until('the repaired policy', () => !mayConsume(opened) || undefined);
+    await advanceUntil('the repaired policy', () => !mayConsume(opened));
   });
 
   it('reports errors immediately on an explicit reload', async () => {
