@@ -44,6 +44,21 @@ const oneProcess = {
 /** Simulations need a long timeout, because .ci/run runs them at low CPU priority. */
 const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
+/** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
+const shortenedTests = [
+  'src/node/kv/{store,overdue-keys,snapshot/snapshot,tree/items}.test.ts',
+  'test/contract/gossip-fuzz.test.ts',
+  'test/scenarios/operator/histories.test.ts',
+  'test/sim/{sim,gossip-stalls}.test.ts',
+];
+
+const longSimulation = {
+  ...simulation,
+  env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' },
+  // Long runs repay the optimizing compiler.
+  execArgv: oneProcess.execArgv.filter((flag) => !flag.startsWith('--max-opt')),
+};
+
 const onOldestNode = {
   ...realProcesses,
   globalSetup: [realProcesses.globalSetup, 'test/compat/node-20/oldest-node.ts'],
@@ -65,9 +80,13 @@ const firstFiles = [
   '/test/interop/etcd/clientv3.',
 ];
 
+/** These run `mokv data`, which tunes the garbage collector of their worker for a small heap, for good. */
+const lastFiles = /\/src\/cli\/.*\/(data|snapshot)\.test\.ts$/;
+
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rankOf = ({ moduleId }: TestSpecification): number => {
+      if (lastFiles.test(moduleId)) return firstFiles.length + 1;
       const rank = firstFiles.findIndex((part) => moduleId.includes(part));
       return rank === -1 ? firstFiles.length : rank;
     };
@@ -103,7 +122,7 @@ export default defineConfig({
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
-      project('long-sim', simulation, ['test/sim/long/*.test.ts']),
+      project('long-sim', longSimulation, ['test/sim/long/*.test.ts', ...shortenedTests]),
       project('system', realProcesses, [
         'test/{system,leaks}/**/*.test.ts',
         'test/compat/*.test.ts',

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../src/shared/random.ts';
 import { corpusOf, decodeAll, mutated } from '../fuzz/gossip-target.ts';
+import { scaledRuns } from '../support/run-length.ts';
 
 const corpus = corpusOf(new URL('vectors/serf-vectors.json', import.meta.url));
 
 it('decodes mutated agent traffic consistently and without crashing', () => {
   const random = seededRandom(20_261_126);
   const failures: string[] = [];
-  for (let round = 0; round < 100_000 && failures.length === 0; round += 1) {
+  for (let round = 0; round < scaledRuns(100_000) && failures.length === 0; round += 1) {
     const input = mutated(corpus, random);
     try {
       decodeAll(input);
@@ -16,4 +17,4 @@ it('decodes mutated agent traffic consistently and without crashing', () => {
     }
   }
   expect(failures).toEqual([]);
-}, 60_000);
+});

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { isLongRun } from '../support/run-length.ts';
 import { runWithStalls } from './stalling-pool.ts';
 
 describe('a gossip pool whose processes stall for up to 300 ms', () => {
   // One virtual hour takes about 2 s. Use gossip-hours.ts for longer runs.
-  it.each([1, 2])('marks no member as failed in an hour, seed %i', (seed) => {
+  it.each(isLongRun ? [1, 2] : [1])('marks no member as failed in an hour, seed %i', (seed) => {
     const { failures, isConverged } = runWithStalls(seed, 1);
     expect(failures).toEqual([]);
     expect(isConverged).toBe(true);

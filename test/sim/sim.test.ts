@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isLongRun } from '../support/run-length.ts';
 import { diceOf } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
 import { blockedLinks } from './network/partitions.ts';
@@ -8,10 +9,11 @@ import { Scheduler } from './scheduler.ts';
 
 describe('the simulator', () => {
   it('finds no violations in the first seeds and is deterministic', async () => {
-    const { results, ...found } = await runInSubprocess([1, 2, 3, 4, 5, 2]);
+    const seeds = isLongRun ? [1, 2, 3, 4, 5] : [1, 2];
+    const { results, ...found } = await runInSubprocess([...seeds, 2]);
     expect(found).toMatchObject({ problems: [], seedsWithoutWrites: [] });
-    expect(results[5]).toEqual(results[1]);
-    expect(new Set(results.map(({ hash }) => hash)).size).toBe(5);
+    expect(results.at(-1)).toEqual(results[1]);
+    expect(new Set(results.map(({ hash }) => hash)).size).toBe(seeds.length);
   });
 
   it('can omit faults without affecting the others', () => {

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyAt, newStore } from '../../../test/support/kv/past-model.ts';
 import { listed, restartOf } from '../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Command, CommandOutcome, TransactionOperation } from './commands/command.ts';
@@ -103,7 +104,7 @@ describe('a write that uses an overdue key', () => {
       };
       expect(keysOf(store)).toBe(keysOf(reference));
     });
-    fc.assert(property, { seed: 11, numRuns: 300 });
+    fc.assert(property, { seed: 11, numRuns: scaledRuns(300) });
   });
 });
 

@@ -17,6 +17,7 @@ import {
   StoreModel,
   withSortedKeys,
 } from '../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
@@ -58,7 +59,7 @@ describe('a store', () => {
           expect(store.outcomeOf(request)).toEqual(model.outcomeOf(client, sequence));
         }
       }),
-      { numRuns: 500 },
+      { numRuns: scaledRuns(500) },
     );
   });
 
@@ -79,7 +80,7 @@ describe('a store', () => {
         expect(viewAt(store, store.revision + 1)).toBeUndefined();
         expect(viewAt(store, store.history.compactedRevision - 1)).toBeUndefined();
       }),
-      { numRuns: 200 },
+      { numRuns: scaledRuns(200) },
     );
   });
 
@@ -120,7 +121,7 @@ describe('a store', () => {
         }
         expect([...items].sort(byKey)).toEqual([...store.view().entries()]);
       }),
-      { numRuns: 200 },
+      { numRuns: scaledRuns(200) },
     );
   });
 
@@ -141,7 +142,7 @@ describe('a store', () => {
           [...store.leases()].map(withSortedKeys),
         );
       }),
-      { numRuns: 300 },
+      { numRuns: scaledRuns(300) },
     );
   });
 
@@ -209,7 +210,7 @@ describe('a store', () => {
           expect(store.revision).toBe(before);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: scaledRuns(1000) },
     );
   });
 

@@ -1,9 +1,10 @@
 import { it } from 'vitest';
+import { isLongRun } from '../../support/run-length.ts';
 import { createModelFleet } from './model-fleet.ts';
 import { runHistory } from './run-history.ts';
 import { historySeeds } from './seeds.ts';
 
-it.each(historySeeds('11-18'))(
+it.each(historySeeds(isLongRun ? '11-18' : '18'))(
   'the members agree after a random operator history, seed %i',
   async (seed) => {
     await using fleet = await createModelFleet(seed);

@@ -5,6 +5,7 @@ import {
   arbitraryBatches,
 } from '../../../../test/support/kv/arbitrary-commands.ts';
 import { applyBatches, contentOf, raiseVersion } from '../../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { api, mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { messageOf } from '../../../shared/errors.ts';
@@ -283,7 +284,7 @@ describe('a corrupt snapshot', () => {
           expect(error).toMatchObject({ code: 'CORRUPT' });
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: scaledRuns(1000) },
     );
   });
 });

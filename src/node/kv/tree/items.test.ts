@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
@@ -50,7 +51,7 @@ describe('items', () => {
         }
         for (const each of all) expectContent(each, random);
       }),
-      { numRuns: 8 },
+      { numRuns: scaledRuns(8) },
     );
   });
 

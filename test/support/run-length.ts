@@ -1,0 +1,7 @@
+/** Set by the `long-sim` project, which runs the files in `shortenedTests` (vitest.config.ts) at full length. */
+export const isLongRun = process.env.MOKV_TEST_LONG === 'true';
+
+/** How many random cases to try: all of them in a long run, and a fifth in `npm test`. */
+export function scaledRuns(full: number): number {
+  return isLongRun ? full : Math.ceil(full / 5);
+}
