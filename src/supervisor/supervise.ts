@@ -39,7 +39,7 @@ class Supervisor {
   readonly #rollout: Rollout | undefined;
   readonly #notes: StatusReporter;
   /** The keys that the service is currently using. */
-  #accepted: Keys = { revision: 0, entries: [] };
+  #accepted: Keys = { revision: 0, entries: [], sections: [] };
   /** Whether the initial keys may be cached. With rollouts, the service must first have been healthy with them. */
   #isVerified: boolean;
   #isHeldBack = false;
@@ -87,7 +87,7 @@ class Supervisor {
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
     const changed = await this.#service.delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;
-    for (const { prefix, keys: found } of options.allowEmpty ? [] : (keys.sections ?? [])) {
+    for (const { prefix, keys: found } of options.allowEmpty ? [] : keys.sections) {
       if (found.size === 0)
         this.#notes.report(`no keys found under ${quoted(prefix)}; starting anyway`);
     }

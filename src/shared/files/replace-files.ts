@@ -48,13 +48,15 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
     for (const temporary of unfinished.keys()) await rm(temporary).catch(() => undefined);
   }
   const durable = files.filter(({ isTemporary }) => !isTemporary);
-  for (const directory of new Set(durable.map(({ path }) => dirname(path)))) {
-    await syncPath(directory).catch((error: unknown) => {
-      // Ignore EINVAL, which means that the file system cannot fsync directories. This does not put a node's data at
-      // risk, because a node refuses to open a data directory on such a file system.
-      if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', directory);
-    });
-  }
+  for (const path of new Set(durable.map((file) => dirname(file.path)))) await syncDirectory(path);
+}
+
+export async function syncDirectory(path: string): Promise<void> {
+  await syncPath(path).catch((error: unknown) => {
+    // Ignore EINVAL, which means that the file system cannot fsync directories. This does not put a node's data at
+    // risk, because a node refuses to open a data directory on such a file system.
+    if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', path);
+  });
 }
 
 function temporaryPath({ path, suffix }: Replacement): string {

@@ -78,7 +78,7 @@ function parseCache(bytes: Buffer): (Keys & Pick<Content, 'source'>) | undefined
       name,
       value: Buffer.from(text, 'base64'),
     }));
-    return { source, revision, entries };
+    return { source, revision, entries, sections: [] };
   } catch {
     return undefined;
   }

@@ -1,8 +1,8 @@
 import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, ignoreMissingFile, toFileError } from '../../shared/files/file-error.ts';
-import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
+import { errnoCodeOf, ignoreMissingFile } from '../../shared/files/file-error.ts';
+import { privateMode, syncDirectory } from '../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import { followLinks } from './follow-links.ts';
@@ -90,8 +90,5 @@ async function moveInto(file: OutputFile, stagedPath: string): Promise<void> {
     if (errnoCodeOf(error) === 'EBUSY' && file.old) return writeInPlace([file]);
     throw toWriteError(error, file.path);
   }
-  await syncPath(dirname(file.path)).catch((error: unknown) => {
-    // Some file systems cannot sync a directory.
-    if (errnoCodeOf(error) !== 'EINVAL') throw toFileError(error, 'write', dirname(file.path));
-  });
+  await syncDirectory(dirname(file.path));
 }

@@ -22,8 +22,8 @@ export interface Section {
 export interface Keys {
   readonly revision: number;
   readonly entries: readonly Entry[];
-  /** The contents of each prefix before merging. Undefined if the keys were loaded from the cache file. */
-  readonly sections?: readonly Section[];
+  /** The contents of each prefix before merging. Empty if the keys were loaded from the cache file. */
+  readonly sections: readonly Section[];
 }
 
 export function invalidKeyError(

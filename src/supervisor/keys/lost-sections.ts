@@ -16,7 +16,7 @@ export async function checkNoSectionIsLost(
   { before, after }: { readonly before: Keys; readonly after: Keys },
   call: CallOptions,
 ): Promise<void> {
-  for (const section of after.sections ?? []) {
+  for (const section of after.sections) {
     const lost = before.entries.filter(
       ({ key, name }) => key === section.prefix + name && !section.keys.has(key),
     );

@@ -37,7 +37,7 @@ export function rolloutKeys(name: string): { readonly status: string; readonly t
   return { status: `${folder}/status`, turn: `${folder}/turn` };
 }
 
-export function digestsOf({ sections = [] }: Keys): Record<string, string> {
+export function digestsOf({ sections }: Keys): Record<string, string> {
   return Object.fromEntries(sections.map(({ prefix, digest }) => [prefix, digest]));
 }
 
@@ -49,9 +49,7 @@ export function compareWithAttempt(
   attempt: Attempt,
   keys: Keys,
 ): 'same' | 'superseded' | 'unrelated' {
-  const shared = (keys.sections ?? []).filter(({ prefix }) =>
-    Object.hasOwn(attempt.digests, prefix),
-  );
+  const shared = keys.sections.filter(({ prefix }) => Object.hasOwn(attempt.digests, prefix));
   if (!shared.some(({ prefix }) => attempt.changed.includes(prefix))) return 'unrelated';
   if (shared.every(({ prefix, digest }) => attempt.digests[prefix] === digest)) return 'same';
   return keys.revision > attempt.revision ? 'superseded' : 'unrelated';

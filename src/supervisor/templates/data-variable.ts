@@ -1,7 +1,7 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
 import { isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
-import { createMap, decodeValue, lazyProperty } from './folder-variables.ts';
+import { createMap, decodeValue, lazyProperty } from './lazy-values.ts';
 import type { Budget } from './step-budget.ts';
 import { wrapFilters, wrapOperators } from './wrap-liquid.ts';
 
@@ -12,7 +12,7 @@ interface Leaf {
 
 const mapSizes = new WeakMap<object, number>();
 
-/** Builds the `data` template variable, with the same nesting and types as `mokv export -o yaml`. */
+/** Builds the `data` variable of a folder `depth` levels deep, with the nesting and types of `mokv export -o yaml`. */
 export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
   const leaves = entries.map((entry) => {
     const path = toYamlPath(entry.name);

@@ -1,21 +1,15 @@
-import { isUtf8 } from 'node:buffer';
 import { Drop } from 'liquidjs';
-import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
+import type { Entry } from '../keys/key-entries.ts';
+import { createData } from './data-variable.ts';
+import { createMap, decodeValue, lazyProperty, memoize } from './lazy-values.ts';
 import type { Budget } from './step-budget.ts';
-
-/** Creates the `data` template variable (nested, typed values) for a folder that is `depth` levels below the root. */
-type CreateData = (entries: readonly Entry[], depth: number) => object;
 
 /**
  * Creates the variables for one render. Values are decoded lazily, so a binary value only affects templates that read
  * it.
  */
-export function createView(
-  entries: readonly Entry[],
-  budget: Budget,
-  createData: CreateData,
-): object {
-  return createFolderView('', new Folder(sortListItems(entries), '', budget, createData));
+export function createView(entries: readonly Entry[], budget: Budget): object {
+  return createFolderView('', new Folder(sortListItems(entries), '', budget));
 }
 
 /** Matches a list index in a key, such as the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
@@ -50,13 +44,11 @@ class Folder {
   /** The folder's path with a trailing slash, or an empty string for the root. */
   readonly #path: string;
   readonly #budget: Budget;
-  readonly #createData: CreateData;
 
-  constructor(entries: readonly Entry[], path: string, budget: Budget, createData: CreateData) {
+  constructor(entries: readonly Entry[], path: string, budget: Budget) {
     this.#entries = entries;
     this.#path = path;
     this.#budget = budget;
-    this.#createData = createData;
   }
 
   readonly key = memoize((): object => {
@@ -77,7 +69,7 @@ class Folder {
   );
 
   readonly data = memoize((): object =>
-    this.#createData(this.#entries, this.#path.split('/').length - 1),
+    createData(this.#entries, this.#path.split('/').length - 1, this.#budget),
   );
 
   readonly #children = memoize((): Map<string, Folder> => {
@@ -95,7 +87,7 @@ class Folder {
   }
 
   #createChild(name: string, entries: readonly Entry[]): Folder {
-    return new Folder(entries, `${this.#path}${name}/`, this.#budget, this.#createData);
+    return new Folder(entries, `${this.#path}${name}/`, this.#budget);
   }
 
   #nameOf(entry: Entry): string {
@@ -137,37 +129,4 @@ class Subfolders extends Drop {
     const folder = name.split('/').reduce((parent, part) => parent.child(part), this.#parent);
     return createFolderView(name, folder);
   }
-}
-
-/**
- * Creates a map with `size` undefined. Otherwise Liquid would return the entry count for a missing key named "size".
- */
-export function createMap(): object {
-  return Object.defineProperty({}, 'size', { configurable: true });
-}
-
-/**
- * Creates a lazily computed property. Each read counts toward the render's step limit, because Liquid reads all of a
- * map's values before looping over it.
- */
-export function lazyProperty(budget: Budget, compute: () => unknown): PropertyDescriptor {
-  const read = memoize(compute);
-  const get = (): unknown => {
-    budget.spend(1);
-    return read();
-  };
-  return { enumerable: true, get };
-}
-
-function memoize<Result>(compute: () => Result): () => Result {
-  let result: Result | undefined;
-  return () => {
-    result ??= compute();
-    return result;
-  };
-}
-
-export function decodeValue({ key, value }: Entry): string {
-  if (isUtf8(value)) return value.toString();
-  throw invalidKeyError(key, 'has a value that is not UTF-8');
 }

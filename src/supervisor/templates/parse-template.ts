@@ -2,7 +2,7 @@ import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs'
 import { childEnvironment } from '../../shared/child-environment.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Entry } from '../keys/key-entries.ts';
-import { adaptEngineToData, createData, WrappedValue } from './data-variable.ts';
+import { adaptEngineToData, WrappedValue } from './data-variable.ts';
 import { createView } from './folder-variables.ts';
 import { keepExactNumbersInCase, registerJsonFilters } from './json-filters.ts';
 import { runInSlices } from './run-in-slices.ts';
@@ -40,7 +40,7 @@ export function parseTemplate(
   const env = childEnvironment({});
   return async (entries) => {
     budget.reset();
-    const view = createView(entries, budget, (below, depth) => createData(below, depth, budget));
+    const view = createView(entries, budget);
     // If the template assigns its own `data` variable, hide the built-in one so that `data` is nil until the first
     // assignment.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
