@@ -305,23 +305,31 @@ describe('order', async () => {
 });
 
 describe('work', async () => {
-  it.each([10_000, 100_000])(
-    'looks up folders among %i keys without scanning them',
-    async (count) => {
-      const ids = Array.from({ length: count / 4 }, (_, id) => id);
-      const values = Object.fromEntries(
-        ids.flatMap((id) =>
-          ['host', 'port', 'zone', 'weight'].map((name) => [`svc/s${id}/${name}`, `${id}`]),
-        ),
-      );
-      const loop = async (body: string) =>
-        (await render(`{% for one in folder.svc.folders %}${body} {% endfor %}`, values)).output;
-      expect(await loop('{{ folder.svc.folder[one.name].key.host }}')).toBe(
-        await loop('{{ data.svc[one.name].host }}'),
-      );
-    },
-    60_000,
-  );
+  it('looks up folders among many keys without scanning them', async () => {
+    const ids = Array.from({ length: 1000 }, (_, id) => id);
+    const values = Object.fromEntries(
+      ids.flatMap((id) =>
+        ['host', 'port', 'zone', 'weight'].map((name) => [`svc/s${id}/${name}`, `${id}`]),
+      ),
+    );
+    const reads = new Map<Entry, number>();
+    const get = (entry: Entry, field: keyof Entry): unknown => {
+      reads.set(entry, (reads.get(entry) ?? 0) + 1);
+      return entry[field];
+    };
+    const counted = entriesOf(values).map((entry) => new Proxy(entry, { get }));
+    const loop = (body: string) => {
+      const text = `{% for one in folder.svc.folders %}${body} {% endfor %}`;
+      // The share of the default budget that these keys would have among 100,000.
+      return parseTemplate(text, 'in', vi.fn(), new Budget(1_600_000))(counted);
+    };
+    expect(await loop('{{ folder.svc.folder[one.name].key.host }}')).toBe(
+      await loop('{{ data.svc[one.name].host }}'),
+    );
+    await loop('{{ data.svc.s0.host }}');
+    // A lookup that scans or regroups the keys would read some entry once per folder.
+    expect(Math.max(...reads.values())).toBeLessThan(ids.length / 10);
+  });
 
   it.each([
     '{% for j in list %}{% endfor %}',

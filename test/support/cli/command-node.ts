@@ -1,4 +1,4 @@
-import { afterEach, beforeEach } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { ClientPool } from '../../../src/cli/client-pool.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
@@ -10,14 +10,25 @@ import { type CommandRun, runCommand } from './command-run.ts';
  * test's commands share one connection, because a TLS handshake costs more than most commands.
  */
 export function nodeForEachTest({ sharesClient = false } = {}) {
+  return nodeBetween(beforeEach, afterEach, sharesClient);
+}
+
+/** Like `nodeForEachTest`, but all tests share the node and the connection, and must remove what they leave behind. */
+export function nodeForFile() {
+  return nodeBetween(beforeAll, afterAll, true);
+}
+
+type Hook = (act: () => Promise<void>) => void;
+
+function nodeBetween(before: Hook, after: Hook, sharesClient: boolean) {
   const clients = sharesClient ? new ClientPool() : undefined;
   let node: EmbeddedNode;
   let kv: KvClient;
-  beforeEach(async () => {
+  before(async () => {
     node = await startNode();
     kv = await node.connect();
   });
-  afterEach(async () => {
+  after(async () => {
     kv.close();
     await clients?.close();
     await node.stop();

@@ -5,6 +5,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../../src/client/connect.ts';
+import type { KvClient } from '../../../src/client/kv-client.ts';
 import { findProcess, listProcesses } from '../../../src/supervisor/process/process-table.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { canRun, hasProgram } from '../../support/prerequisites.ts';
@@ -12,6 +14,7 @@ import { compileCache, currentProgram, NodeProcess } from '../../support/process
 import { Terminal } from '../../support/processes/terminal.ts';
 
 let node: NodeProcess;
+let client: KvClient;
 let home: string;
 let env: Record<string, string>;
 let name: string;
@@ -23,10 +26,17 @@ beforeAll(async () => {
   ]);
   await node.run(['cert', 'init']);
   await node.start();
+  client = await connect(node.endpoint, {
+    ca: join(node.home, '.mokv/ca.pem'),
+    cert: join(node.home, '.mokv/root-client.pem'),
+    key: join(node.home, '.mokv/root-client-key.pem'),
+    timeoutMs: 30_000,
+  });
   env = { HOME: node.home, MOKV_ENDPOINTS: node.endpoint, NODE_COMPILE_CACHE: compileCache };
 });
 
 afterAll(async () => {
+  client.close();
   await node.end('SIGKILL');
   rmSync(node.home, { recursive: true });
 });
@@ -64,7 +74,7 @@ const events = () => lines().filter((line) => !line.startsWith('pid '));
 const pids = () => lines().flatMap((line) => (/^pid \d+$/.test(line) ? Number(line.slice(4)) : []));
 const isAlive = (pid: number) => pid > 1 && (findProcess(pid)?.state ?? 'zombie') !== 'zombie';
 const untilStarted = (count = 1) => expect.poll(pids).toHaveLength(count);
-const set = (value: string) => node.run(['set', `${name}/v`, value]);
+const set = (value: string) => client.set(`${name}/v`, value);
 
 /** Runs a shell command as a session leader without a terminal, like a service manager. */
 function start(line: string, variables: Record<string, string> = {}) {
@@ -410,7 +420,8 @@ it('a rollout halts when an instance dies during its attempt', async () => {
   await expect.poll(events).toHaveLength(3);
   const first = instances.find(({ pid }) => events()[2] === `2 ${pid}`);
   process.kill(first?.pid as number, 'SIGKILL');
-  const status = async () => (await node.run(['get', `${name}-rollout/status`])).stdout;
+  const status = async () =>
+    Buffer.from((await client.get(`${name}-rollout/status`)).value).toString();
   await expect.poll(status).toMatch(/"halted".*died/);
   expect(events()).toHaveLength(3);
 });

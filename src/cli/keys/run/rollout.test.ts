@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { nodeForFile } from '../../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForFile();
 let home: string;
 let stops: (() => Promise<unknown>)[];
 
@@ -17,6 +17,8 @@ beforeEach(async () => {
 afterEach(async () => {
   await Promise.all(stops.map((stop) => stop()));
   rmSync(home, { recursive: true });
+  for (const entry of (await node.kv.range({})).entries)
+    if (entry.type === 'item') await node.kv.delete(entry.key);
 });
 
 const at = (name: string): string => join(home, name);
@@ -35,9 +37,11 @@ const registered = async (): Promise<number> =>
 function start(name: string, flags: readonly string[] = [], script?: string) {
   const up = at(`${name}.up`);
   const program = `rm -f ${up}; echo ${name}$V >> ${at('log')}; test $V != crash || exit 3
-    test $V = ill || echo $V > ${up}
+    echo $V > ${up}
     test $V != late || { until test -e ${up}.checked; do sleep 0.02; done; exit 4; }; exec sleep 100`;
-  const check = `test "$(cat ${up})" = $V && { test $V != late || touch ${up}.checked; }`;
+  // The check waits for the program to start, which avoids the delay before a second check.
+  const check = `until test -s ${up} && read -r seen < ${up} && test $seen = $V; do sleep 0.02; done
+    test $V != ill && { test $V != late || touch ${up}.checked; }`;
   const defaults = Object.entries({
     '--check': check,
     '--settle': '20ms',
@@ -191,7 +195,7 @@ it('restores the files after a failed reload, and records nothing for a failed -
 });
 
 it('reports a check that never passes, at startup and after a rollback', async () => {
-  const only = start('a', ['--check', 'false', '--start-timeout', '50ms']);
+  const only = start('a', ['--check', 'false', '--start-timeout', '1ms']);
   await only.told('until --check passes');
   await node.kv.set('c/v', '2');
   await only.told('also failed: not healthy');
@@ -199,15 +203,24 @@ it('reports a check that never passes, at startup and after a rollback', async (
 
 it('rolls back if the check passes only once', async () => {
   const check = `test $V = 1 || { test ! -e ${at('once')} && touch ${at('once')}; }`;
-  const only = start('a', ['--check', check, '--start-timeout', '1s']);
+  const only = start('a', ['--check', check, '--start-timeout', '1ms']);
   await expect.poll(registered).toBe(1);
   await node.kv.set('c/v', '2');
   await only.told('halted at s/a: not healthy');
   expect([starts(), await registered()]).toEqual([['a1', 'a2', 'a1'], 1]);
 });
 
+it('waits for a check that fails at first', async () => {
+  start('a', ['--check', `test $V = 1 || test -e ${at('once')} || ! touch ${at('once')}`]);
+  await expect.poll(registered).toBe(1);
+  await node.kv.set('c/v', '2');
+  await expect.poll(status).toMatchObject({ state: 'ok' });
+  expect([starts(), await registered()]).toEqual([['a1', 'a2'], 1]);
+});
+
 it('lists all required permissions', async () => {
   await node.permitReading(['c/']);
+  onTestFinished(() => node.permitReading(['']));
   expect(await start('a').ended).toMatchObject({
     exit: 5,
     stderr: expect.stringContaining('--read r/ --write r/'),

@@ -70,6 +70,11 @@ async function expectRefusal(line: string, exit: number, message: string): Promi
   expect(await run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });
 }
 
+/** Skips a delay that the supervisor has begun. */
+const skip = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+/** With `--ttl 1s`. */
+const checkIntervalMs = 334;
+
 const logging = "sh -c 'printf $A >> ~/log; exec sleep 100'";
 
 it.each([
@@ -237,6 +242,7 @@ describe('a program', () => {
       'trap "cat ~/d/a >> ~/log" USR1; printf up$A >> ~/log; while sleep 0.05; do :; done';
     start(`--prefix c/ --dir ~/d --signal usr1 -- sh -c '${script}'`);
     await holds('log', 'up');
+    await skip(1000);
     cluster.setKeys({ 'c/a': '2' });
     await holds('log', 'up2');
   });
@@ -266,6 +272,7 @@ describe('files', () => {
     );
     await told('failed to reload');
     save('up', '');
+    await skip(2000);
     await holds('log', '1');
   });
 
@@ -369,19 +376,33 @@ it('keeps a key registered while the check passes, even if the key or lease is l
   await told('exit code 1: ill');
   expect(cluster.store.items.has('s/a')).toBe(false);
   save('up', '');
+  await skip(checkIntervalMs);
   await isRegistered(true);
   cluster.store.delete('s/a');
+  await skip(checkIntervalMs);
   await isRegistered(true);
   cluster.store.endLease(cluster.store.items.get('s/a')?.leaseId ?? 0);
   expect(cluster.store.items.has('s/a')).toBe(false);
+  await skip(checkIntervalMs);
   await isRegistered(true);
   rmSync(at('up'));
+  await skip(checkIntervalMs);
   await isRegistered(false);
 });
 
 it('tolerates failed checks below the threshold', async () => {
   const check = 'printf x >> ~/log; case $(cat ~/log) in x | xxxx) ;; *) false ;; esac';
   const told = start(`--register s/a --ttl 1s --check-failures 3 --check '${check}' -- sleep 100`);
+  const failed = (count: number): string =>
+    `health check failed (${count} of 3 failures before "s/a" is deregistered): --check failed with exit code 1`;
+  const round = ['"s/a" is registered', failed(1), failed(2)];
+  let notes = '';
+  for (const note of [...round, ...round]) {
+    notes += `mokv: ${note}
+`;
+    await told(notes);
+    await skip(checkIntervalMs);
+  }
   await told('is not registered');
   expect(read('log').length).toBeGreaterThanOrEqual(7);
   await isRegistered(false);
