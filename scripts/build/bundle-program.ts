@@ -21,7 +21,7 @@ const groups = [
   { name: 'base', test: /\/src\/cli\/start\.ts$/, priority: 3 },
   {
     name: 'command',
-    test: /\/src\/(cli\/(program|keys\/read\/get)|shared\/formats\/check-fields)\.ts$/,
+    test: /\/src\/(cli\/keys\/read\/get|shared\/formats\/check-fields)\.ts$/,
     priority: 2,
   },
   {
