@@ -18,10 +18,10 @@ import { withoutUnused } from './without-unused.ts';
  * 0.5 ms to resolve, open and compile. Other lazily loaded modules get their own chunks.
  */
 const groups = [
-  { name: 'base', test: /\/src\/cli\/start\.ts$/, priority: 3 },
+  { name: 'base', test: /\/src\/cli\/process-host\.ts$/, priority: 3 },
   {
     name: 'command',
-    test: /\/src\/(cli\/keys\/read\/get|shared\/formats\/check-fields)\.ts$/,
+    test: /\/src\/(cli\/commands\/get|shared\/formats\/check-fields)\.ts$/,
     priority: 2,
   },
   {
@@ -51,7 +51,7 @@ const input = {
  */
 async function bundleCommands(): Promise<RolldownOutput> {
   const plugins = [withoutUnused, builtinsOnDemand, inkWithoutAwait];
-  const bundle = await rolldown({ ...input, input: 'src/cli/start.ts', plugins });
+  const bundle = await rolldown({ ...input, input: 'src/cli/process-host.ts', plugins });
   return bundle.write({
     dir: 'dist',
     minify: { mangle: { keepNames: true } },
@@ -93,7 +93,7 @@ async function bundleEntry(): Promise<RolldownOutput> {
   return built;
 }
 
-/** Bundles the CLI entry point, substituting `start` for src/cli/start.ts. */
+/** Bundles the CLI entry point, substituting `start` for src/cli/process-host.ts. */
 export function createEntryBundle(start: string): Promise<RolldownBuild> {
   return rolldown({
     input: 'src/cli/main.ts',
@@ -101,7 +101,10 @@ export function createEntryBundle(start: string): Promise<RolldownBuild> {
     // Old Node versions must be able to parse this file to reach the version check.
     transform: { target: 'node14' },
     plugins: [
-      { name: 'start', resolveId: (id) => (id === './start.ts' ? resolve(start) : undefined) },
+      {
+        name: 'start',
+        resolveId: (id) => (id === './process-host.ts' ? resolve(start) : undefined),
+      },
       builtinsOnDemand,
     ],
   });

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { visibleCommands } from '../../src/cli/command-context.ts';
 import { commandTable } from '../../src/cli/command-table.ts';
-import { loadProgram } from '../../src/cli/program.ts';
+import { visibleCommands } from '../../src/cli/framework/command-context.ts';
+import { loadProgram } from '../../src/cli/framework/commander-tree.ts';
 
 /** The commands that `mokv help` lists. */
 export const shownEntries = visibleCommands({ commands: commandTable });

@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Argument, Command, Option } from 'commander';
-import { DeclaredCommand } from '../../src/cli/declare.ts';
-import { exitCodeMeanings } from '../../src/cli/exit-codes.ts';
-import { exitCodesOf } from '../../src/cli/help/long-help.ts';
-import { topicText } from '../../src/cli/help/topic-text.ts';
-import { topicNames } from '../../src/cli/help-topics.ts';
-import { otherToolsTopic } from '../../src/cli/other-tools/help-topic.ts';
-import { commandPaths } from '../../src/cli/program.ts';
+import { otherToolsTopic } from '../../src/cli/advice/other-tools/help-topic.ts';
+import { commandPaths } from '../../src/cli/framework/commander-tree.ts';
+import { DeclaredCommand } from '../../src/cli/framework/declare.ts';
+import { exitCodeMeanings } from '../../src/cli/framework/exit-codes.ts';
+import { exitCodesOf } from '../../src/cli/framework/help/long-help.ts';
+import { topicText } from '../../src/cli/framework/help/topic-text.ts';
+import { topicNames } from '../../src/cli/framework/help/topics.ts';
 import { loadCommands, shownEntries } from './load-commands.ts';
 
 /** Generates dist/man from the help text: one man page for mokv and one per top-level command. */

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
-import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
+import { nodeFlags } from '../../src/cli/commands/shared/nodes/node-flags.ts';
 import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
 import { createEntryBundle } from '../build/bundle-program.ts';
 import { collectLicenses, joinLicenses } from '../build/package-contents.ts';

@@ -1,7 +1,7 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { completionScripts } from '../../src/cli/completion/completion-scripts.ts';
+import { completionScripts } from '../../src/cli/commands/completion/completion-scripts.ts';
 import { manPages } from '../build/man-pages.ts';
 import { type Architecture, addonPath, writeExecutable } from './executable.ts';
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import type { CommandEntry } from '../../src/cli/command-context.ts';
-import { topics } from '../../src/cli/help-topics.ts';
-import { commandPaths } from '../../src/cli/program.ts';
+import type { CommandEntry } from '../../src/cli/framework/command-context.ts';
+import { commandPaths } from '../../src/cli/framework/commander-tree.ts';
+import { topics } from '../../src/cli/framework/help/topics.ts';
 import { loadCommands, shownEntries } from '../build/load-commands.ts';
 import { code, inline, table } from './markdown.ts';
 

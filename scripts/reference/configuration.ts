@@ -1,5 +1,5 @@
-import { type VariableKey, variableNames } from '../../src/cli/environment.ts';
-import { variableMeanings } from '../../src/cli/help/topic-text.ts';
+import { type VariableKey, variableNames } from '../../src/cli/framework/environment.ts';
+import { variableMeanings } from '../../src/cli/framework/help/topic-text.ts';
 import { type ConfigKey, configTopics } from '../../src/node/config/config-key.ts';
 import {
   type ConfigKeyName,

@@ -3,7 +3,7 @@ import {
   exitCodeMeanings,
   exitCodeOf,
   exitCodeOfSignal,
-} from '../../src/cli/exit-codes.ts';
+} from '../../src/cli/framework/exit-codes.ts';
 import { errorCodes } from '../../src/shared/errors.ts';
 import { code, table } from './markdown.ts';
 

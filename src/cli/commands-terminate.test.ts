@@ -13,7 +13,7 @@ import {
 } from '../../test/support/cli/command-run.ts';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
 import { encodeSnapshotFile, writeSnapshotFile } from '../api/snapshot-file.ts';
-import { commandPaths, loadProgram } from './program.ts';
+import { commandPaths, loadProgram } from './framework/commander-tree.ts';
 
 const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
 

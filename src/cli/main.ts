@@ -17,13 +17,13 @@ if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 1
   // as Node.js does for an unsettled top-level await.
   process.exitCode = 13;
   // The build replaces this import with an entry point from bundle/.
-  void import('./start.ts').then(({ start }) => start());
+  void import('./process-host.ts').then(({ start }) => start());
 }
 
 /**
  * Ignores signals whose default action is harmful. SIGUSR1 opens the Node.js debugger in a process that may hold all
- * the data, and SIGUSR2 terminates the process. SIGHUP would kill a node that is still starting, so start.ts
- * decides what it means.
+ * the data, and SIGUSR2 terminates the process. SIGHUP would kill a node that is still starting, so
+ * process-host.ts decides what it means.
  */
 function ignoreStraySignals(): void {
   for (const signal of ['SIGUSR1', 'SIGUSR2', 'SIGHUP']) {

@@ -1,4 +1,4 @@
-// Entry point of the single executable, used instead of ../start.ts. The bundled code from dist/ is embedded as assets
+// Entry point of the single executable, used instead of process-host.ts. The bundled code from dist/ is embedded as assets
 // (scripts/package/executable.ts) and never extracted, so mokv works on a read-only file system, and a node keeps
 // running when an upgrade replaces the executable.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
   // `process.exit` hangs if a thread is stuck in file I/O. To exit anyway, a node re-executes this binary with the exit
-  // code in argv[0] (src/cli/nodes/serve/abandon-threads.ts).
+  // code in argv[0] (src/cli/commands/serve/abandon-threads.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
   // Expose the addon loader to classic-level.cjs, which calls it instead of searching node_modules for the addon.

@@ -54,7 +54,7 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
     }
     return module.exports;
   };
-  return (load('./start.cjs') as typeof import('../start.ts')).start();
+  return (load('./start.cjs') as typeof import('../process-host.ts')).start();
 }
 
 /** Sets the process name for `ps` and `pgrep mokv`. Node's default is `MainThread` or `node`. */

@@ -1,4 +1,4 @@
-// Entry point of the npm package (dist/mokv.js). The build uses this file instead of ../start.ts.
+// Entry point of the npm package (dist/mokv.js). The build uses this file instead of process-host.ts.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

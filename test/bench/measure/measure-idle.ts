@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
+import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
 import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
 import { NodeProgram } from '../systems/node-program.ts';
 import { type Contender, pidsOf, shapeText } from '../systems/system.ts';

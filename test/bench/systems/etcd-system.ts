@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { prepareDevCluster } from '../../../src/cli/nodes/dev/prepare-cluster.ts';
+import { prepareDevCluster } from '../../../src/cli/commands/dev/prepare-cluster.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { etcdTlsFlags } from '../../interop/etcd/clusters.ts';
 import { etcdProgram } from '../../interop/etcd/programs.ts';

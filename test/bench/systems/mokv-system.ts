@@ -6,8 +6,8 @@ import {
   configFileOf,
   portsPerNode,
   prepareDevCluster,
-} from '../../../src/cli/nodes/dev/prepare-cluster.ts';
-import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
+} from '../../../src/cli/commands/dev/prepare-cluster.ts';
+import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
 import { connect } from '../../../src/client/index.ts';
 import { buildText, version } from '../../../src/shared/version.ts';
 import { freePortRange } from '../../support/free-port.ts';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { prepareDevCluster } from '../../../src/cli/nodes/dev/prepare-cluster.ts';
+import { prepareDevCluster } from '../../../src/cli/commands/dev/prepare-cluster.ts';
 import { connect, type KvClient } from '../../../src/client/index.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';

@@ -31,7 +31,7 @@ const pageSetups: Readonly<Record<string, string>> = {
     old() { etcdctl --endpoints 127.0.0.1:2379 "$@"; }
     old put app/port 8080 --command-timeout 60s; old put app/empty ''
     old put services/web-1 up --lease "$(old lease grant 600 | cut -d' ' -f2)"`,
-  // A mokv node and a one-entry log file simulate mökv. raft-replace.test.ts tests against mökv's real Raft library.
+  // A mokv node and a one-entry log file simulate mökv. replace-nodes.test.ts tests against mökv's real Raft library.
   'docs/from-mokv.md': `
     mokv set greeting hello; mkdir -p /var/lib/old/raft
     printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,

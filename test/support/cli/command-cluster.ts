@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { ClientPool } from '../../../src/cli/client-pool.ts';
+import { ClientPool } from '../../../src/cli/framework/client-pool.ts';
 import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
 import type { FakeStore } from '../server/fake-store.ts';
 import { stallProofClockForFile } from '../stall-proof-clock.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { ClientPool } from '../../../src/cli/client-pool.ts';
+import { ClientPool } from '../../../src/cli/framework/client-pool.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../../../src/node/embed.ts';
 import { formatHostPort } from '../../../src/shared/net/host-port.ts';

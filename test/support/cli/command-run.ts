@@ -1,12 +1,12 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { expect } from 'vitest';
-import type { ClientPool } from '../../../src/cli/client-pool.ts';
-import type { CommandContext, OutputStream } from '../../../src/cli/command-context.ts';
 import { commandTable, folderCommandTable } from '../../../src/cli/command-table.ts';
-import { type Environment, variableNames } from '../../../src/cli/environment.ts';
-import { schemaParts } from '../../../src/cli/output/schema-parts.ts';
-import { parseCommand } from '../../../src/cli/parse-command.ts';
-import { run } from '../../../src/cli/run.ts';
+import { run } from '../../../src/cli/dispatch.ts';
+import type { ClientPool } from '../../../src/cli/framework/client-pool.ts';
+import type { CommandContext, OutputStream } from '../../../src/cli/framework/command-context.ts';
+import { type Environment, variableNames } from '../../../src/cli/framework/environment.ts';
+import { schemaParts } from '../../../src/cli/framework/output/schema-parts.ts';
+import { parseCommand } from '../../../src/cli/framework/parse-command.ts';
 
 export interface CommandRun {
   readonly environment?: Partial<Environment>;

@@ -2,7 +2,7 @@ import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'n
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
+import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
 import { freePorts } from '../free-port.ts';
 import { until } from '../poll.ts';
 

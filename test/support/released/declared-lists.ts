@@ -11,10 +11,10 @@ import type { Fact } from './list.ts';
 /** Modules imported directly from a checkout, because the CLI does not print everything (hidden flags, for example). */
 interface Modules {
   'cli/command-table': typeof import('../../../src/cli/command-table.ts');
-  'cli/environment': typeof import('../../../src/cli/environment.ts');
-  'cli/exit-codes': typeof import('../../../src/cli/exit-codes.ts');
-  'cli/program': typeof import('../../../src/cli/program.ts');
-  'cli/run': typeof import('../../../src/cli/run.ts');
+  'cli/framework/environment': typeof import('../../../src/cli/framework/environment.ts');
+  'cli/framework/exit-codes': typeof import('../../../src/cli/framework/exit-codes.ts');
+  'cli/framework/commander-tree': typeof import('../../../src/cli/framework/commander-tree.ts');
+  'cli/dispatch': typeof import('../../../src/cli/dispatch.ts');
   'node/config/config-keys': typeof import('../../../src/node/config/config-keys.ts');
   'node/server/gateway/routes': typeof import('../../../src/node/server/gateway/routes.ts');
   'shared/errors': typeof import('../../../src/shared/errors.ts');
@@ -42,8 +42,8 @@ export async function declaredLists(checkout: string): Promise<Record<string, Fa
 /** Runs a checkout's CLI in-process and returns its output. Spawning a process per schema would take a minute. */
 async function outputOf(checkout: string, argv: readonly string[]): Promise<string> {
   const { commandTable: commands } = await load(checkout, 'cli/command-table');
-  const { readEnvironment } = await load(checkout, 'cli/environment');
-  const { run } = await load(checkout, 'cli/run');
+  const { readEnvironment } = await load(checkout, 'cli/framework/environment');
+  const { run } = await load(checkout, 'cli/dispatch');
   const stdout = new PassThrough();
   const printed = text(stdout);
   const streams = { stdin: process.stdin, stdout, stderr: process.stderr };
@@ -63,7 +63,7 @@ async function outputOf(checkout: string, argv: readonly string[]): Promise<stri
 /** Lists each command's aliases, accepted argument counts, flags and flag choices. */
 async function commands(checkout: string): Promise<Fact[]> {
   const { commandTable } = await load(checkout, 'cli/command-table');
-  const { loadProgram } = await load(checkout, 'cli/program');
+  const { loadProgram } = await load(checkout, 'cli/framework/commander-tree');
   const program = await loadProgram({ stdout: new PassThrough() }, commandTable);
   return [
     ...commandTable.flatMap(({ name, aliases = [] }) =>
@@ -101,7 +101,7 @@ function formsOf({ short, long, required, optional, argChoices = [''] }: Option)
 
 async function exitCodes(checkout: string): Promise<Fact[]> {
   const { errorCodes } = await load(checkout, 'shared/errors');
-  const { exitCodeOf, exitCodeOfSignal } = await load(checkout, 'cli/exit-codes');
+  const { exitCodeOf, exitCodeOfSignal } = await load(checkout, 'cli/framework/exit-codes');
   return [
     ...errorCodes.flatMap((code): Fact[] => [
       [code, `command=${exitCodeOf(code, 'client')}`],
@@ -117,7 +117,7 @@ async function configuration(checkout: string): Promise<Fact[]> {
     checkout,
     'node/config/config-keys',
   );
-  const { variableNames } = await load(checkout, 'cli/environment');
+  const { variableNames } = await load(checkout, 'cli/framework/environment');
   return [
     [configFileKey, environmentNameOf(configFileKey)],
     ...configKeyNames.flatMap((key): Fact[] => [

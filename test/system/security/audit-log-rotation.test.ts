@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { rootFilesIn } from '../../../src/cli/nodes/root-files.ts';
+import { rootFilesIn } from '../../../src/cli/commands/shared/nodes/root-files.ts';
 import { readCredentials } from '../../../src/client/connection/credentials.ts';
 import { KvClient } from '../../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Environment } from '../../../src/cli/environment.ts';
+import type { Environment } from '../../../src/cli/framework/environment.ts';
 import { type CommandResult, runCommand } from '../../support/cli/command-run.ts';
 import { until } from '../../support/poll.ts';
 import { CommandProcess, type NodeProcess } from '../../support/processes/mokv-process.ts';

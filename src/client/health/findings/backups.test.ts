@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
-import { clusterChecks } from '../../../cli/checks/cluster-checks.ts';
+import { clusterChecks } from '../../../cli/commands/check/cluster-checks.ts';
 import { assess } from '../assess.ts';
 
 const now = Date.UTC(2026, 0, 10);

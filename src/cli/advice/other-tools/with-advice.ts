@@ -1,0 +1,121 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
+import { invitationPrefix } from '../../../shared/text/secret-text.ts';
+import {
+  commandIndex,
+  flagLength,
+  hasRedisHostFlag,
+  withFlags,
+} from '../../framework/arguments/command-name.ts';
+import { type CommandContext, findCommand } from '../../framework/command-context.ts';
+import { commandPaths, loadProgram } from '../../framework/commander-tree.ts';
+import type { Translation } from './foreign-command.ts';
+import { translateFlags, translateValues } from './foreign-flags.ts';
+import { withLowerCaseNames } from './lowercase-names.ts';
+import {
+  findForeign,
+  foreignCommands,
+  formatCommandLine,
+  overviewHint,
+  suggestionError,
+  translate,
+} from './translate.ts';
+
+const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
+
+/**
+ * Improves a command-line parse error. If the command uses another tool's syntax, returns an error that suggests the
+ * mokv equivalent; otherwise returns the original error.
+ */
+export async function withAdvice(context: CommandContext, error: MokvError): Promise<MokvError> {
+  if (context.argv.some((word) => word.includes(invitationPrefix)))
+    return withInvitationAdvice(error);
+  return (await orFailure(adviceFor(context, error.message))) ?? error;
+}
+
+/** Also hides the pieces of an invitation that the shell has split, which `redactSecrets` cannot recognize. */
+function withInvitationAdvice({ message, hint }: MokvError): MokvError {
+  const isMisplaced = /^(unknown command|too many arguments)/.test(message);
+  return new MokvError('USAGE', message.replace(/[\w.-]{32,}/g, '…'), {
+    hint: isMisplaced
+      ? "to join, run 'mokv serve --join TOKEN', with the token in quotes if it contains spaces or line breaks"
+      : hint,
+  });
+}
+
+async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {
+  const tool = tools.find((name) => name === context.argv[0]);
+  const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1));
+  const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
+  const start = findCommandIndex(context, words);
+  const typed = start < words.length ? words.slice(start) : [impliedCommand(words)];
+  const leading = words.slice(0, start).filter((word) => word !== '--scan');
+  const named = await withLowerCaseNames(context, typed);
+  const line = withFlags(named, [...leading, ...flags]);
+  const translation = translateLine(tool, line);
+  if (translation !== undefined) {
+    return suggestionError(
+      `mokv ${formatCommandLine(translation.words)}`,
+      translation.caveat ?? reason ?? message,
+    );
+  }
+  const [name = ''] = line;
+  if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
+    return tool || isForeignGroup(name)
+      ? new MokvError('USAGE', message, { hint: overviewHint })
+      : undefined;
+  }
+  const why =
+    start > commandIndex(words) ? 'command flags must come after the command name' : message;
+  const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
+  if (isSame && reason === undefined && why === message) return undefined;
+  return suggestionError(`mokv ${formatCommandLine(line)}`, reason ?? why);
+}
+
+/** With no command, redis-cli runs a scan if --scan is set and otherwise starts its REPL. */
+function impliedCommand(flags: readonly string[]): string {
+  return flags.includes('--scan') ? 'scan' : 'repl';
+}
+
+/** Whether the word is another tool's command group, such as Consul's `kv`. */
+function isForeignGroup(word: string): boolean {
+  return [...foreignCommands.keys()].some((name) => name.startsWith(`${word} `));
+}
+
+function translateLine(tool: string | undefined, line: readonly string[]): Translation | undefined {
+  if (line[0] === 'help') return translate(withFlags(line.slice(1), ['--help']));
+  return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
+}
+
+/**
+ * Returns the index of the command name. A word after a flag is treated as the flag's value unless it is a known
+ * command.
+ */
+function findCommandIndex(context: CommandContext, words: readonly string[]): number {
+  const index = commandIndex(words);
+  const rest = words.slice(index);
+  const isCommand = findCommand(context, rest[0]?.toLowerCase() ?? '') ?? findForeign(rest);
+  if (isCommand || index === 0 || rest.length < 2 || isComplete(words[index - 1] ?? ''))
+    return index;
+  return index + 1 + findCommandIndex(context, rest.slice(1));
+}
+
+/** Returns false if the word is a flag that may still need a value. */
+function isComplete(word: string): boolean {
+  return !word.startsWith('-') || flagLength(word) === 1;
+}
+
+/** Returns the command's own flags, which are never translated even if another tool uses the same names. */
+async function ownFlags(
+  context: CommandContext,
+  argv: readonly string[],
+): Promise<Map<string, boolean>> {
+  const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
+  const commands = commandPaths(await loadProgram(context, entries));
+  const options = commands.flatMap(([, command]) => command.options);
+  const isHost = hasRedisHostFlag(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
+  const own = new Map<string, boolean>(isHost ? [] : [['-h', false]]);
+  for (const { short = '', long = '', required } of options)
+    own.set(short, required).set(long, required);
+  return own;
+}

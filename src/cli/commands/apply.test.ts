@@ -1,0 +1,137 @@
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+let directory: string;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'mokv-apply-'));
+  await writeFile(join(directory, 'a'), '1');
+});
+
+afterEach(() => rm(directory, { recursive: true }));
+
+it('prompts before deleting, and changes nothing if declined', async () => {
+  cluster.setKeys({ 'p/x': '', 'p/y': '' });
+  const words = ['apply', directory, '--prefix', 'p/', '--prune'];
+  expect(await cluster.run(words, { typed: 'n\n' })).toMatchObject({
+    exit: 9,
+    stdout: '+ p/a\n- p/x\n- p/y\n',
+    stderr: expect.stringContaining('Delete 2 keys missing from the file ("p/x", "p/y")? [y/N] '),
+  });
+  expect(cluster.store.items.size).toBe(2);
+  expect(await cluster.run(words, { typed: 'y\n' })).toMatchObject({ exit: 0 });
+  expect([...cluster.store.items.keys()]).toEqual(['p/a']);
+});
+
+it('does nothing when there is nothing to do', async () => {
+  cluster.setKeys({ 'p/a': '1' });
+  expect(await cluster.run(['apply', directory, '--prefix', 'p/'])).toEqual({
+    exit: 0,
+    stdout: '0 created, 0 updated, 0 deleted, 1 unchanged\n',
+    stderr: '',
+  });
+  expect(cluster.calls).not.toContain('txn');
+});
+
+it('preserves file bytes, follows internal symlinks, and reports skipped ones', async () => {
+  const bytes = Buffer.from('\uFEFFa\r\nb\r', 'utf16le');
+  await writeFile(join(directory, '..data'), bytes);
+  await symlink('..data', join(directory, 'in'));
+  await symlink(import.meta.filename, join(directory, 'out'));
+  expect(await cluster.run(['apply', directory])).toMatchObject({
+    exit: 0,
+    stderr: `skipping ${directory}/out: not a regular file inside ${directory}\n`,
+  });
+  expect([...cluster.store.items.keys()]).toEqual(['a', 'in']);
+  expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(
+    bytes.toString('base64'),
+  );
+});
+
+it.each([
+  ['YAML in UTF-16 with CR', Buffer.from('\uFEFF# mine\rk: é\r', 'utf16le')],
+  ['an export of one key', '{"key":"k","value":"é","rev":7,"create_rev":7,"version":1}\n'],
+])('reads %s, whatever the file is called', async (_, content) => {
+  await writeFile(join(directory, 'a'), content);
+  await cluster.run(['apply', join(directory, 'a')]);
+  expect([...cluster.store.items.keys()]).toEqual(['k']);
+  expect(Buffer.from((await cluster.run(['get', 'k'])).stdout, 'latin1').toString()).toBe('é');
+});
+
+it('prunes no key that follows a comment in JSON', async () => {
+  cluster.setKeys({ 'p/port': '8400' });
+  const stdin = '{\n  // where we listen\n  "port": "8400"\n}\n';
+  expect(await cluster.run('apply - --prefix p/ --prune -y', { stdin })).toMatchObject({
+    exit: 0,
+    stdout: '0 created, 0 updated, 0 deleted, 1 unchanged\n',
+  });
+});
+
+it('does not empty a key whose value YAML reads as syntax', async () => {
+  cluster.setKeys({ full: 'precious', empty: '' });
+  for (const stdin of ['full: >\n', 'full: |\nnew: 1\n', 'full: ##x1\n', 'full: #\n']) {
+    expect(await cluster.run('apply -', { stdin })).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('"full" has a value in the cluster but none in the file'),
+    });
+  }
+  expect((await cluster.run('apply -', { stdin: 'new:\nempty:\nfull: ""\n' })).stdout).toContain(
+    '1 created, 1 updated, 0 deleted, 1 unchanged',
+  );
+});
+
+it('reports the parts of an export that it ignores', async () => {
+  const path = join(directory, 'keys.ndjson');
+  await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
+  expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
+    'mokv: 1 key ("a") TTL ignored; use import to preserve TTLs\n' +
+      'mokv: 1 key ("a") defined more than once; using the last value\n',
+  );
+});
+
+it('warns about empty input, e.g. from a failed program', async () => {
+  expect((await cluster.run('diff -')).stderr).toBe('mokv: no keys found in stdin\n');
+});
+
+it('clears a value that the file leaves blank, with a warning', async () => {
+  cluster.setKeys({ proxy: 'old' });
+  expect((await cluster.run('apply -', { stdin: 'proxy:\n' })).stderr).toContain(
+    '("proxy") will be cleared',
+  );
+  expect(cluster.store.items.get('proxy')?.value).toBe('');
+});
+
+it('neither clears nor prunes keys that are null in the file', async () => {
+  cluster.setKeys({ 'p/a': '1', 'p/ab': '2', 'p/b/c': '3' });
+  expect(
+    await cluster.run('apply - --prefix p/ --prune -y', { stdin: 'a: null\nb: ~' }),
+  ).toMatchObject({
+    stdout: expect.stringMatching(/^- p\/ab\n0 created, 0 updated, 1 deleted/),
+    stderr: expect.stringContaining('2 keys ("p/a", "p/b/c") not pruned'),
+  });
+});
+
+it('does not prune against a truncated etcd export', async () => {
+  cluster.setKeys({ 'p/z': '1' });
+  const stdin = '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}';
+  expect((await cluster.run('apply - --prefix p/ --prune -y', { stdin })).exit).toBe(2);
+  expect([...cluster.store.items.keys()]).toEqual(['p/z']);
+});
+
+it('warns when an update removes a TTL', async () => {
+  await cluster.run('set a 1 --ttl 1h');
+  expect((await cluster.run('apply -', { stdin: 'a: 2' })).stderr).toContain(
+    '("a") will no longer expire',
+  );
+});
+
+it('passes --var, --no-interpolate and --document to the reader', async () => {
+  await cluster.run('apply - --var X=1 --var Y=a=b', { stdin: 'A=$X$Y' });
+  await cluster.run('apply - --no-interpolate', { stdin: 'B=$X' });
+  await cluster.run('apply - --document 3,2', { stdin: 'D: 1\n---\nC: 2\n---\nC: 3' });
+  expect([...cluster.store.items.values()].map(({ value }) => value)).toEqual(['1a=b', '$X', '2']);
+});

@@ -1,0 +1,234 @@
+import { inChangeset } from '../../client/keys/changeset.ts';
+import type { CallOptions, OperationResult } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { malformedInputError } from '../../shared/failures.ts';
+import type { InputLine } from '../../shared/files/input.ts';
+import { parseJsonRecord } from '../../shared/formats/json.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
+import { jsonText, quoted } from '../../shared/text/quoted.ts';
+import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
+import { rejectFullKeyInput } from '../advice/check-path.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
+import { argument } from '../framework/arguments/flags.ts';
+import { readLines } from '../framework/arguments/read-input.ts';
+import { noteFlag, parseIncrement } from '../framework/arguments/write-options.ts';
+import { defineCommand, type Run } from '../framework/command-context.ts';
+import { exitCodeOf, ReportedExit } from '../framework/exit-codes.ts';
+import {
+  formatResultLine,
+  missingKeyNote,
+  toResultRecord,
+} from '../framework/output/operation-output.ts';
+import {
+  BufferedOutput,
+  formatStderrMessage,
+  isJson,
+  printNote,
+  write,
+} from '../framework/output/output.ts';
+import { isMarker, setMarker } from './shared/keys/marker-keys.ts';
+import { parseOperation, type SingleOperation } from './shared/keys/parse-operation.ts';
+
+export const command = defineCommand({
+  sentence: 'Run many independent operations concurrently; --timeout applies to each.',
+  examples: [
+    'mokv batch operations.txt',
+    "printf 'set a 1\\nset b 2\\nget a\\n' | mokv batch",
+    'mokv batch - -o ndjson < operations.ndjson',
+  ],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
+  notes: `Each line is  set KEY VALUE,  get KEY,  delete KEY,  incr KEY [N]  (with shell quoting),
+or JSON:
+  {"op":"set","key":"a","value":"1","ttl":"30s","if_rev":7,"request_id":"job-1/7"}
+  {"op":"set","key":"a","value_b64":"AP8=","if_absent":true}
+  {"op":"delete","key":"a","if_value":"1"}    {"op":"incr","key":"n","by":5}
+  {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
+Results are printed one per line, in input order. Operations on the same key run in order.
+A failed operation does not stop the others; the first failure determines the exit code.
+A malformed line stops the batch, but the lines before it are still executed.`,
+  arguments: [argument('[file]', 'file with one operation per line; reads stdin if omitted or -')],
+  // One JSON document per input line.
+  flags: [noteFlag],
+  schema: ({ z, operationResultShape }) =>
+    z.object({
+      line: z.number().describe('input line number, starting at 1'),
+      ...operationResultShape,
+    }),
+  traits: { onClosedPipe },
+  checkPaths: (run) => rejectFullKeyInput(run, 'batch'),
+  action: runBatch,
+});
+
+function onClosedPipe(): never {
+  throw new MokvError('OUTCOME_UNKNOWN', 'stdout was closed, so the batch may be incomplete', {
+    hint: 'redirect the results to a file, or suppress them with -q',
+  });
+}
+
+const limits = {
+  /** Maximum concurrent operations, matching the server's per-client limit. */
+  inFlightMax: 1024,
+} as const;
+
+/** Runs operations concurrently and prints their results in input order. */
+async function runBatch(run: Run, file: string | undefined): Promise<void> {
+  const printer = new ResultPrinter(run);
+  await withClient(run, async (client, limited) => {
+    // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
+    const all = await inChangeset(client, limited).catch(() => limited);
+    const open: Promise<void>[] = [];
+    // In-flight `set` operations with `ifEmpty` (no value was given), by key. Unlike other operations, these can take
+    // several RPCs, so later operations on the same key must wait to stay in order.
+    const markers = new Map<string, Promise<OperationResult>>();
+    try {
+      for await (const line of readLines(run, file, (text) => splitText(text).open)) {
+        const operation = parseLine(line);
+        if (losesQuotes(line.text))
+          await printNote(
+            run,
+            `line ${line.number}: double quotes will be stripped from the JSON value`,
+            'wrap the value in single quotes',
+          );
+        const { key } = operation;
+        if (markers.has(key)) await markers.get(key);
+        const call = { ...all, deadline: Date.now() + run.options.timeout };
+        let result = callClient(client, operation, call).catch(asFailure);
+        if (isMarker(operation)) {
+          result = result.finally(() => markers.delete(key));
+          markers.set(key, result);
+        }
+        open.push(printer.print(line.number, operation, result));
+        if (open.length >= limits.inFlightMax) await open.shift();
+      }
+    } finally {
+      await printer.end();
+    }
+  });
+  if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
+}
+
+function losesQuotes(text: string): boolean {
+  return /^\s*set\s.*\s[[{]/.test(text) && hasBareJson(text, splitText(text).commands);
+}
+
+/** Throws USAGE with the line number if the line is malformed. */
+function parseLine({ number, text }: InputLine): SingleOperation {
+  try {
+    return text.trimStart().startsWith('{')
+      ? parseOperation(parseJsonRecord(text))
+      : parseTextOperation(text);
+  } catch (error) {
+    throw malformedInputError(
+      `line ${number}`,
+      error,
+      "see 'mokv batch --help'; the preceding lines were executed",
+    );
+  }
+}
+
+function parseTextOperation(text: string): SingleOperation {
+  const { commands, open } = splitText(text);
+  const [words = [], ...others] = commands.filter((command) => command.length > 0);
+  const [name, key = '', value, ...rest] = words.map((word) => word.value);
+  const isSingleCommand = others.length === 0 && rest.length === 0 && open === undefined;
+  if (isSingleCommand && name === 'set' && value !== undefined) {
+    return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
+  }
+  if (isSingleCommand && name === 'incr')
+    return { type: 'increment', key: checkKey(key), by: parseIncrement(value) };
+  if (isSingleCommand && (name === 'get' || name === 'delete') && value === undefined) {
+    return { type: name, key: checkKey(key) };
+  }
+  throw new MokvError('USAGE', `invalid operation ${quoted(text)}`, {
+    hint: 'expected set KEY VALUE, get KEY, delete KEY, incr KEY or a JSON object',
+  });
+}
+
+function asFailure(error: unknown): OperationResult {
+  if (error instanceof MokvError) return { type: 'failure', error };
+  throw error;
+}
+
+async function callClient(
+  client: KvClient,
+  operation: SingleOperation,
+  call: CallOptions,
+): Promise<OperationResult> {
+  switch (operation.type) {
+    case 'get':
+      return { type: 'get', ...(await client.get(operation.key, call)) };
+    case 'set': {
+      const { type, key, value, ...options } = operation;
+      if (isMarker(operation))
+        return { type, ...(await setMarker(client, key, { ...options, ...call })) };
+      return { type, ...(await client.set(key, value, { ...options, ...call })) };
+    }
+    case 'delete': {
+      const { type, key, ...options } = operation;
+      return { type, ...(await client.delete(key, { ...options, ...call })) };
+    }
+    case 'increment': {
+      const { key, by, requestId } = operation;
+      return { type: 'set', ...(await client.increment(key, by, { ...call, requestId })) };
+    }
+    case 'touch': {
+      const { type, key, ttlMs } = operation;
+      return { type, ...(await client.touch(key, ttlMs, call)) };
+    }
+  }
+}
+
+/** Prints results in input order. */
+class ResultPrinter {
+  /** The exit code of the first operation that failed. */
+  firstFailure: number | undefined;
+  readonly #run: Run;
+  readonly #output: BufferedOutput;
+  #printed: Promise<void> = Promise.resolve();
+  #inFlight = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+
+    this.#output = new BufferedOutput(run.stdout);
+  }
+
+  print(line: number, operation: SingleOperation, result: Promise<OperationResult>): Promise<void> {
+    this.#inFlight += 1;
+    this.#printed = this.#printed.then(async () =>
+      this.#printResult(line, operation, await result),
+    );
+    // The caller awaits this promise later; without a handler, an early rejection would crash the process.
+    this.#printed.catch(() => undefined);
+    return this.#printed;
+  }
+
+  async end(): Promise<void> {
+    await this.#printed;
+    await this.#output.flush();
+  }
+
+  async #printResult(
+    number: number,
+    operation: SingleOperation,
+    result: OperationResult,
+  ): Promise<void> {
+    const { stdout, stderr, options } = this.#run;
+    this.#inFlight -= 1;
+    if (result.type === 'failure') {
+      this.firstFailure ??= exitCodeOf(result.error.code, 'client');
+      await write(stderr, formatStderrMessage(`line ${number}: ${result.error.message}`));
+    }
+    const note = missingKeyNote(operation, result);
+    if (note) await printNote(this.#run, `line ${number}: ${note}`);
+    if (isJson(options.output)) {
+      const record = { line: number, ...toResultRecord(operation, result) };
+      await this.#output.add(`${jsonText(record)}\n`);
+    } else if (!options.quiet || result.type === 'get') {
+      await this.#output.add(formatResultLine(result, stdout));
+    }
+    if (this.#inFlight === 0) await this.#output.flush();
+  }
+}

@@ -1,0 +1,96 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { type Move, moveKey } from '../../../trees/plan/move-key.ts';
+import { folderHint } from '../../advice/folder-hint.ts';
+import { withClient } from '../../framework/arguments/connection-options.ts';
+import { argument } from '../../framework/arguments/flags.ts';
+import { defineCommand, type Run } from '../../framework/command-context.ts';
+import { keyToPaste } from '../../framework/output/key-to-paste.ts';
+import { formatWriteResult, printNote, printResult } from '../../framework/output/output.ts';
+import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+import { outcomeSchema } from '../shared/trees/plan-output.ts';
+import { rejectTreeFlags } from '../shared/trees/tree-flags.ts';
+import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
+
+const treeHelp = `With -r, prints a plan, prompts before replacing or deleting keys, and fails if any of them is
+modified concurrently. The plan shows whether multiple revisions are needed. Leased keys are
+skipped, and --timeout acts as an idle timeout.`;
+
+export const copyCommand = defineCommand({
+  sentence: 'Copy a key atomically.',
+  examples: [
+    'mokv copy cfg/a cfg/a.old',
+    'mokv copy cfg/a.old cfg/a --overwrite',
+    'mokv copy -r cfg/prod/ cfg/qa/',
+    'mokv copy -r cfg/ cfg/ --to-context prod --overwrite --prune',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  notes: treeHelp,
+  arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'destination key')],
+  flags: copyFlags,
+  schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
+  action: (run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
+});
+
+export const renameCommand = defineCommand({
+  sentence: 'Rename a key atomically, preserving its TTL and lease.',
+  examples: [
+    'mokv rename cfg/a cfg/b',
+    'mokv rename cfg/next cfg/live --overwrite --if-rev 48213',
+    'mokv rename -r cfg/api/ cfg/gateway/',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  notes: treeHelp,
+  arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'destination key')],
+  flags: renameFlags,
+  schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
+  action: (run, from: string, to: string) => move(run, { from, to, keepsSource: false }),
+});
+
+function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
+  return z.object({
+    from: keySchema,
+    key: keySchema.describe('destination key'),
+    rev: revisionSchema,
+    created: z.boolean().describe('false if an existing key was replaced'),
+  });
+}
+
+async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Promise<void> {
+  const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
+  if (recursive) {
+    if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev cannot be used with -r');
+    return (request.keepsSource ? copyTree : renameTree)(run, request.from, request.to);
+  }
+  rejectTreeFlags(run.options, {
+    '--prune': prune,
+    '--replace-lists': replaceLists,
+    '--dry-run': dryRun,
+  });
+  const from = checkKey(request.from);
+  const to = checkKey(request.to);
+  const command = request.keepsSource ? 'copy' : 'rename';
+  const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
+    moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
+      async (error: unknown) => {
+        if (!hasCode(error, 'NOT_FOUND')) throw error;
+        const hintRequest = { keys: [from], command: `${command} -r`, rest: keyToPaste(run, to) };
+        throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
+      },
+    ),
+  );
+  const record = { from, key: to, rev: revision, created };
+  await printResult(run, { text: formatWriteResult(revision), record });
+  if (!created) await printNote(run, `${quoted(to)} was replaced`);
+  if (to.endsWith('/') && !from.endsWith('/')) {
+    const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
+    const hint = `to move it into that folder: mokv rename ${keyToPaste(run, to)} ${inside}`;
+    await printNote(run, `the new key ${quoted(to)} ends with /, like a folder`, hint);
+  }
+  if (droppedTtl) {
+    const note = `${quoted(from)} expires but the copy does not; use --keep-ttl to copy the expiry`;
+    await printNote(run, note);
+  }
+}

@@ -1,0 +1,168 @@
+import { hostname } from 'node:os';
+import type { ElectedLeader } from '../../client/keys/election.ts';
+import { race } from '../../shared/async/abort.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { checkKey, checkText } from '../../shared/keys/check-key.ts';
+import { valueFields } from '../../shared/keys/key-json.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
+import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
+import { defineCommand, type Run } from '../framework/command-context.ts';
+import { exitCodeOfSignal, ReportedExit } from '../framework/exit-codes.ts';
+import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
+import { renderValue, valueLine } from '../framework/output/value-output.ts';
+import { connectionListeners } from './shared/keys/connection-listeners.ts';
+import { firstInQueue, queueTtlFlag } from './shared/locks/queue.ts';
+import { graceFlag, runWhileHeld } from './shared/locks/run-while-held.ts';
+
+const flags = [
+  flag('--observe', 'print the current leader and every leader change'),
+  flag('--count <n>', 'exit after n lines (with --observe)', parseWholeNumber),
+  queueTtlFlag,
+  graceFlag,
+];
+
+export const command = defineCommand({
+  sentence: 'Join or observe a leader election, optionally running a program as the leader.',
+  examples: [
+    'mokv elect jobs/leader web-1',
+    'mokv elect jobs/leader web-1 -- ./scheduler',
+    'mokv elect jobs/leader --observe',
+    'mokv elect jobs/leader --observe --count 1 -j',
+  ],
+  exitCodes: [0, 1, 2, 5, 6, 7],
+  notes: `The program starts once this candidate is elected, and is supervised as in 'mokv lock'.
+It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its exit code.`,
+  arguments: [
+    argument('<election>', 'election name; candidates are stored under ELECTION/'),
+    argument('[value]', 'value shown to observers (defaults to the hostname)'),
+    argument('[words...]', 'program to run once elected; must follow VALUE and --'),
+  ],
+  flags,
+  // One JSON document per line: this candidate once elected, or each leader with --observe.
+  schema: ({ z, valueShape }) =>
+    z.object({
+      leader: z
+        .object({
+          token: z.number().describe('fencing token; increases with each new leader'),
+          ...valueShape,
+        })
+        .nullable()
+        .describe('null if there is no leader'),
+    }),
+  action: elect,
+});
+
+interface Candidate {
+  readonly value: string | undefined;
+  /** The program and its arguments; empty if there is none. */
+  readonly words: readonly string[];
+}
+
+async function elect(
+  run: Run<typeof flags>,
+  name: string,
+  value: string | undefined,
+  words: readonly string[],
+): Promise<void> {
+  const { options } = run;
+  checkKey(name);
+  const candidate = await parseCandidate(run, { value, words });
+  if (options.observe ? value !== undefined : options.count !== undefined) {
+    const note = options.observe ? 'the value has no effect with' : '--count has no effect without';
+    await printNote(run, `${note} --observe`);
+  }
+  return options.observe ? observeLeaders(run, name) : lead(run, name, candidate);
+}
+
+/**
+ * Separates the value from the program after `--`. As in 0.3 and earlier, a single word after `--` is the value,
+ * which may start with a dash.
+ */
+async function parseCandidate(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
+  const { value = '', words } = given;
+  const afterDashes = run.parsed?.literals?.length ?? 0;
+  const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
+  if (words.length === 0) {
+    const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
+    if (isAmbiguous)
+      await printNote(
+        run,
+        `treating ${quoted(value)} as the candidate's value, not as a program`,
+        hint,
+      );
+    return given;
+  }
+  if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');
+  if (run.clients) throw new MokvError('USAGE', 'elect cannot run a program inside the REPL');
+  if (afterDashes === words.length) return given;
+  if (afterDashes === words.length + 1) return { value: undefined, words: [value, ...words] };
+  throw new MokvError('USAGE', 'too many arguments', { hint });
+}
+
+/** Waits to be elected, then holds leadership until a signal arrives or the program exits. */
+async function lead(run: Run<typeof flags>, name: string, candidate: Candidate): Promise<void> {
+  const { campaign } = await import('../../client/keys/election.ts');
+  const { words } = candidate;
+  const value = Buffer.from(checkText('the value', candidate.value ?? hostname()));
+  const exit = await withClient(run, async (client, call) => {
+    await firstInQueue(client, name, call);
+    const { signal } = run;
+    await using leadership = await campaign(
+      client,
+      { name, value },
+      { ttlMs: run.options.ttl, signal, ...connectionListeners(run) },
+    );
+    const { fencingToken } = leadership;
+    // When running a program, report the election on stderr and leave stdout to the program.
+    if (words.length > 0) await printNote(run, `elected leader with token ${fencingToken}`);
+    else await printLeader(run, { value, fencingToken });
+    const variables = { MOKV_ELECTION: name, MOKV_FENCING_TOKEN: `${fencingToken}` };
+    const code =
+      words.length > 0
+        ? await runWhileHeld(run, { words, variables, lost: leadership.lost })
+        : await untilInterrupted(run, leadership.lost);
+    if (leadership.lost.aborted && !signal.aborted)
+      throw leadershipLostError(name, leadership.lost.reason);
+    return code;
+  });
+  if (exit !== 0) throw new ReportedExit(exit);
+}
+
+async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<number> {
+  await race(lost, signal);
+  return exitCodeOfSignal(signal.reason);
+}
+
+/** Prints the current leader and every leader change. */
+async function observeLeaders(run: Run<typeof flags>, name: string): Promise<void> {
+  const { observe } = await import('../../client/keys/election.ts');
+  let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
+  await withClient(run, async (client, call) => {
+    await firstInQueue(client, name, call);
+    const leaders = observe(client, name, { signal: run.signal, ...connectionListeners(run) });
+    for await (const leader of leaders) {
+      await printLeader(run, leader);
+      remaining -= 1;
+      if (remaining === 0) return;
+    }
+  });
+}
+
+/** Prints the leader's fencing token and value, or "-" if there is no leader. */
+function printLeader(run: Run, leader: ElectedLeader | undefined): Promise<void> {
+  const { stdout, options } = run;
+  if (isJson(options.output)) {
+    const shown = leader && { token: leader.fencingToken, ...valueFields(leader.value) };
+    return printJson(run, [{ leader: shown ?? null }]);
+  }
+  if (leader === undefined) return write(stdout, '-\n');
+  const value = renderValue(leader.value, {}, stdout);
+  return write(stdout, valueLine(`${leader.fencingToken}\t`, value));
+}
+
+function leadershipLostError(name: string, reason: unknown): MokvError {
+  return new MokvError('CANCELLED', `lost leadership of ${quoted(name)}: ${messageOf(reason)}`, {
+    hint: 'another candidate may be the leader now; rerun the command to campaign again',
+  });
+}

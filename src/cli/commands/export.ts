@@ -1,0 +1,180 @@
+import { readAsOf } from '../../client/keys/read-keys.ts';
+import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
+import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
+import { keepNamesHint } from '../../shared/keys/variable-names.ts';
+import { jsonText, quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
+import { noteKeys } from '../../trees/context.ts';
+import { formatEnv } from '../../trees/formats/env-file.ts';
+import { formatYaml } from '../../trees/formats/format-yaml.ts';
+import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
+import { filterExpiring, withoutLeased } from '../../trees/read-items.ts';
+import { endsMidSegment } from '../../trees/tree-prefix.ts';
+import { warnIfRestricted } from '../advice/restricted-reads.ts';
+import { asOfFlags } from '../framework/arguments/as-of-options.ts';
+import { withTransferClient } from '../framework/arguments/connection-options.ts';
+import { flag } from '../framework/arguments/flags.ts';
+import {
+  createKeyFilter,
+  emptySelectionError,
+  parsePrefixSelection,
+  prefixArgument,
+  rejectPattern,
+  selectionFlags,
+  watchedRange,
+} from '../framework/arguments/key-selection.ts';
+import { readLines } from '../framework/arguments/read-input.ts';
+import { defineCommand, type Run } from '../framework/command-context.ts';
+import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
+import { BufferedOutput, printNote, printWarning } from '../framework/output/output.ts';
+import { createProgress } from '../framework/output/progress.ts';
+import { renderValue } from '../framework/output/value-output.ts';
+import { keysUnavailableError } from './shared/keys/list-entries.ts';
+import { SkippedKeys } from './shared/keys/skipped-keys.ts';
+import { reporterOf } from './shared/trees/tree-context.ts';
+
+const flags = [
+  ...selectionFlags('key prefix (alternative to the argument)'),
+  ...asOfFlags,
+  flag(
+    '--keys-from <file>',
+    "read key names from a Go mökv server's data directory, or a file with one key per line",
+  ).conflicts(['rev', 'at']),
+  flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
+];
+
+export const command = defineCommand({
+  sentence: 'Export keys, values and metadata as newline-delimited JSON.',
+  examples: [
+    'mokv export > all.ndjson',
+    'mokv export app/ > app.ndjson',
+    'mokv -c old export app/ | mokv -c new import -',
+    'mokv export app/ -o yaml > app.yaml',
+    'mokv export app/ --at 1h > before.ndjson',
+    'mokv export app/ -o env > .env',
+  ],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6],
+  notes: `All keys are read at one revision. The export is complete if it exits with 0 and no warnings.
+Leased keys (locks, elections) are exported with their lease_id and skipped by import.
+-o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
+  arguments: [prefixArgument],
+  flags,
+  formats: ['json', 'ndjson', 'yaml', 'env'],
+  connection: 'transfer',
+  // One JSON document per key.
+  schema: ({ exportedKeySchema }) => exportedKeySchema,
+  traits: { isPaged: true },
+  action: exportKeys,
+});
+
+async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
+  const selection = parsePrefixSelection(argument, run.options);
+  const { keysFrom, output: format } = run.options;
+  const past = run.options.rev ?? run.options.at;
+  const { prefix = '' } = selection.range;
+  const isTree = format === 'yaml' || format === 'env';
+  if (isTree && run.options.prefix === undefined && endsMidSegment(prefix))
+    throw missingSlashError(run, prefix);
+  const tree: Item[] = [];
+  const names =
+    keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
+  const output = new BufferedOutput(run.stdout);
+  const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
+  const skipped = new SkippedKeys(run);
+  const restriction = warnIfRestricted(run, selection.range, 'the export may be incomplete');
+  let isEmpty = true;
+  try {
+    await withTransferClient(run, async (client, call) => {
+      // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
+      // retention rules can only be read by prefix.
+      const range = past ? watchedRange(selection) : selection.range;
+      const read = await readAsOf(client, range, past, call);
+      await rejectPattern(run, client, call, { command: 'export', argument });
+      const items =
+        names === undefined
+          ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
+          : readNamedKeys(client, names, call, createKeyFilter(selection));
+      for await (const item of items) {
+        if (!('key' in item)) continue;
+        if (isTree) tree.push(item);
+        else await output.add(await formatExportLine(item, skipped));
+        progress.add(1);
+        isEmpty = false;
+      }
+      if (!isTree) return;
+      progress.end();
+      await output.add(await formatTreeDocument(run, tree, prefix));
+    });
+  } catch (error) {
+    throw !names && hasCode(error, 'UNIMPLEMENTED') ? keysUnavailableError(error) : error;
+  } finally {
+    progress.end();
+    await output.flush();
+  }
+  skipped.end();
+  if (!isEmpty) return;
+  // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
+  const { message, hint } = emptySelectionError(run, 'export', selection);
+  await printWarning(run, `${message}; the export is empty`, hint);
+}
+
+/**
+ * Creates the error for a YAML or .env export whose prefix has no trailing `/`. The slash is not added automatically:
+ * `apply --prefix` doesn't add it, so applying the export with the same prefix would write different keys.
+ */
+function missingSlashError(place: FolderContext, prefix: string): MokvError {
+  const path = relativeKeyPath(place, prefix);
+  return new MokvError('USAGE', `prefix ${quoted(prefix)} does not end with /`, {
+    hint: `use ${shellWord(`${path}/`)} for the folder, or --prefix ${shellWord(path)} for the literal prefix`,
+  });
+}
+
+/**
+ * Formats the whole YAML or .env document in memory, so that an error can't leave partial output. Running `apply
+ * --prune` on a partial export would delete the keys missing from it.
+ */
+async function formatTreeDocument(
+  run: Run<typeof flags>,
+  all: readonly Item[],
+  prefix: string,
+): Promise<string | Uint8Array> {
+  const reporter = reporterOf(run);
+  const items = await withoutLeased(reporter, all);
+  const nonUtf8Item = items.find(({ key }) => key.includes('\uFFFD'));
+  if (nonUtf8Item !== undefined) {
+    throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(nonUtf8Item.key)} is not UTF-8`, {
+      hint: 'use --match to exclude the key',
+    });
+  }
+  const { output, keepNames } = run.options;
+  const onRenamed = (notice: string): void => void printNote(run, notice, keepNamesHint);
+  const text =
+    output === 'yaml'
+      ? formatYaml(items, prefix)
+      : formatEnv(items, prefix, { keepNames, onRenamed });
+  await noteKeys(reporter, filterExpiring(items), 'exported without TTL');
+  return renderValue(Buffer.from(text), run.options, run.stdout);
+}
+
+/**
+ * Formats one export line. It includes the remaining TTL, because the expiry time may have passed by the time of the
+ * import. Pass `now` for items read from disk, which have no server-computed TTL.
+ */
+export async function formatExportLine(
+  item: Item,
+  skipped: SkippedKeys,
+  now?: number,
+): Promise<string> {
+  const { key, value, expiresAtMs } = item;
+  if (item.rawKey) {
+    const hint =
+      "snapshots include all keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node";
+    await skipped.add(key, 'is not UTF-8', hint);
+    return '';
+  }
+  const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;
+  const ttl = left === undefined ? {} : { ttl_ms: Math.max(left, 1) };
+  return `${jsonText({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
+}

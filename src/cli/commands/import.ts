@@ -1,0 +1,125 @@
+import { inChangeset } from '../../client/keys/changeset.ts';
+import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
+import { count } from '../../shared/text/quantity.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
+import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
+import { readJsonRecords } from '../../trees/formats/json-records.ts';
+import { ExportReader } from '../../trees/formats/read-export.ts';
+import { rejectFullKeyInput } from '../advice/check-path.ts';
+import { withTransferClient } from '../framework/arguments/connection-options.ts';
+import { argument, flag } from '../framework/arguments/flags.ts';
+import { openInput } from '../framework/arguments/read-input.ts';
+import { noteFlag } from '../framework/arguments/write-options.ts';
+import { defineCommand, type Run } from '../framework/command-context.ts';
+import { keyToPaste } from '../framework/output/key-to-paste.ts';
+import { printResult, printWarning } from '../framework/output/output.ts';
+import { createProgress } from '../framework/output/progress.ts';
+
+const flags = [
+  flag('--prefix <prefix>', 'prefix to prepend to every key'),
+  flag('--format <format>', 'input format (detected by default)').choices(exportFormats),
+  flag('--if-absent', 'skip keys that already exist'),
+  flag('--dry-run', 'validate the file and report what would be written'),
+  noteFlag,
+];
+
+export const command = defineCommand({
+  sentence: 'Import keys from an export; an interrupted import is not rolled back.',
+  examples: [
+    'mokv import app.ndjson',
+    'mokv import app.ndjson --prefix copy/ --dry-run',
+    'mokv -c old export app/ | mokv -c new import - --if-absent',
+    'consul kv export app/ | mokv import -',
+    "etcdctl get '' --prefix -w json | mokv import -",
+  ],
+  exitCodes: [0, 2, 5, 6, 7],
+  notes: `The JSON may be pretty-printed, an array, or one key per line. Leased keys, Consul flags and
+non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause exit code 2.`,
+  arguments: [argument('<file>', 'mokv, Consul or etcd export, or - for stdin')],
+  flags,
+  connection: 'transfer',
+  schema: ({ z, revisionSchema }) =>
+    z.object({
+      written: z.number(),
+      skipped: z.number().describe('existing keys skipped by --if-absent'),
+      leased: z.number().describe('keys skipped because they are attached to a lease'),
+      rev: revisionSchema,
+      dry_run: z.literal(true).optional().describe('nothing was written'),
+    }),
+  checkPaths: (run) => {
+    const hint =
+      "add '--prefix .' to import the keys into this folder, or '--prefix ~' to keep their names";
+    if (run.options.prefix === undefined) rejectFullKeyInput(run, 'import', hint);
+  },
+  action: importKeys,
+});
+
+async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
+  const { prefix = '', ifAbsent, dryRun = false } = run.options;
+  const progress = createProgress(run, { label: 'importing', unit: 'keys' });
+  const reader = new ExportReader(run.options.format);
+  // Save any error from reading the file, so it can be reported instead of the less useful RPC error that follows.
+  let failure: unknown;
+  let sent = 0;
+  async function* items(): AsyncGenerator<ImportedItem, void, void> {
+    try {
+      for await (const item of reader.items(readJsonRecords(openInput(run, file)))) {
+        yield { ...item, key: checkKey(`${prefix}${item.key}`) };
+        progress.add(1);
+        sent += 1;
+      }
+    } catch (error) {
+      if (sent === 0) failure = withApplyHint(run, error, file);
+      else failure = dryRun ? error : withPartialWrite(error, sent);
+      throw error;
+    }
+  }
+  const result = await withTransferClient(run, async (client, call) => {
+    const write = dryRun ? call : await inChangeset(client, call);
+    return client.import(items(), { ...write, ifAbsent, dryRun }).catch((error: unknown) => {
+      throw failure ?? error;
+    });
+  }).finally(() => progress.end());
+  await print(run, result, reader.leased.count);
+  for (const note of reader.notes()) await printWarning(run, note);
+  reader.rejectBinaryKeys();
+}
+
+function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): unknown {
+  if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
+  const { prefix } = run.options;
+  const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
+  const hint = `import only reads exports; for a config file, run: mokv apply ${shellWord(file)}${flags}`;
+  return wrapError(error, { hint });
+}
+
+/**
+ * Adds a note to a parse error that some keys may already have been written. Imports are streamed, so the records
+ * before the invalid one have already been sent.
+ */
+function withPartialWrite(error: unknown, sent: number): unknown {
+  if (!hasCode(error, 'USAGE')) return error;
+  return wrapError(error, {
+    message: `${error.message}; the ${count(sent, 'key')} before this error may have been written`,
+  });
+}
+
+async function print(
+  run: Run<typeof flags>,
+  { written, skipped, revision }: ImportResult,
+  leased: number,
+): Promise<void> {
+  const { dryRun } = run.options;
+  const parts = [
+    ...(skipped === 0 ? [] : [`${skipped} left as they were`]),
+    ...(leased === 0 ? [] : [`${leased} of leases left out`]),
+    ...(dryRun ? [] : [`rev ${revision}`]),
+  ];
+  const done = `${dryRun ? 'would write' : 'OK'} ${count(written, 'key')}`;
+  await printResult(run, {
+    text: [done, ...parts].join(', '),
+    record: { written, skipped, leased, rev: revision, dry_run: dryRun },
+  });
+}

@@ -1,0 +1,53 @@
+import { hostname } from 'node:os';
+import { expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { MokvError } from '../../shared/errors.ts';
+
+const cluster = commandsForEachTest();
+
+it('stops the program and fails when the lock key is deleted', async () => {
+  const running = cluster.run('lock a -- sleep 100');
+  await expect.poll(() => cluster.calls).toContain('watch');
+  for (const key of [...cluster.store.items.keys()]) cluster.store.delete(key);
+  expect(await running).toMatchObject({ exit: 1, stderr: expect.stringContaining('was deleted') });
+});
+
+it.each([
+  [['v', '--'], 'v'],
+  [['--'], hostname()],
+])('runs a program as the leader: elect e %j', async (words, value) => {
+  const program = ['sh', '-c', 'test "$MOKV_ELECTION" = e && exit 9'];
+  const values = new Set<string>();
+  cluster.beforeEachCall(() => {
+    for (const item of cluster.store.items.values()) values.add(Buffer.from(item.value).toString());
+  });
+  const result = await cluster.run(['elect', 'e', ...words, ...program]);
+  expect([result, [...values]]).toMatchObject([{ exit: 9, stdout: '' }, [value]]);
+  expect(cluster.store.items.size).toBe(0);
+});
+
+it("still treats a single word after -- as the candidate's value", async () => {
+  const ending = new AbortController();
+  const running = cluster.run('elect e -- false', { signal: ending.signal });
+  await expect.poll(() => cluster.calls).toContain('watch');
+  ending.abort('SIGTERM');
+  expect(await running).toMatchObject({
+    exit: 143,
+    stdout: expect.stringContaining('\tfalse\n'),
+    stderr: expect.stringContaining('not as a program'),
+  });
+});
+
+it('points out a flag that was probably meant for the program', async () => {
+  expect((await cluster.run('lock a true --wait 1s')).stderr).toContain('not passed to "true"');
+  expect((await cluster.run('lock a --wait 1s true')).stderr).toBe('');
+});
+
+it('does not report a holder if --wait expires because the cluster is unreachable', async () => {
+  const noLeader = new MokvError('NO_LEADER', 'no leader is known');
+  cluster.server.fate = () => (cluster.calls.includes('grantLease') ? noLeader : 'answer');
+  expect(await cluster.run('lock a --wait 100ms --timeout 1s -- true')).toMatchObject({
+    exit: 6,
+    stderr: expect.stringContaining('mokv: no leader is known'),
+  });
+});

@@ -1,0 +1,156 @@
+import { fetchClusterView } from '../../../client/administration/fetch-cluster-view.ts';
+import { assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
+import { isVoter } from '../../../client/health/members.ts';
+import { promotionNotes } from '../../../client/health/quorum.ts';
+import { okToStop } from '../../../shared/cluster/member-state.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
+import { withClient } from '../../framework/arguments/connection-options.ts';
+import { argument, flag, type OptionsOf } from '../../framework/arguments/flags.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
+import { isJson, printNote, printResult } from '../../framework/output/output.ts';
+import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+import { actOnNodes, allFlag } from '../shared/cluster/call-nodes.ts';
+import { infoCommand } from './node-info.ts';
+
+const nodeArgument = argument('[node]', 'node name (optional with a single endpoint)');
+
+const logLevelFlags = [
+  flag('--node <node>', 'node name (optional with a single endpoint)').conflicts('all'),
+  allFlag,
+];
+
+export const command: GroupDeclaration = {
+  sentence: 'Inspect and manage individual nodes.',
+  examples: [
+    'mokv node info n2',
+    'mokv node ok-to-stop n2 && mokv node drain n2',
+    'mokv node reload --all',
+  ],
+  subcommands: {
+    info: infoCommand,
+    'ok-to-stop': defineCommand({
+      sentence: 'Check that stopping these nodes keeps quorum; exit with 8 if not.',
+      examples: [
+        'mokv node ok-to-stop n2',
+        'mokv node ok-to-stop n2 n3 -j',
+        'mokv node ok-to-stop n2 && systemctl restart mokv',
+      ],
+      exitCodes: [0, 2, 3, 5, 6, 8],
+      arguments: [argument('<node...>', 'names of the nodes to stop')],
+      schema: ({ z, findingsSchema }) =>
+        z.object({
+          ok: z.boolean(),
+          reason: z.string().describe('one-line explanation of the result'),
+          voters: z.int(),
+          healthy: z.int().describe('number of voters that would still be running and up to date'),
+          quorum: z.int().describe('number of voters required for a quorum'),
+          findings: findingsSchema,
+        }),
+      action: checkStop,
+    }),
+    drain: defineCommand({
+      sentence: 'Keep leadership off a node and mark it as not ready.',
+      examples: ['mokv node drain n2', 'mokv -e 10.0.0.2:8400 node drain'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [nodeArgument],
+      timeout: '10s',
+      schema: drainedSchema,
+      action: (run, id?: string) => drainNodes(run, id, { drained: true }),
+    }),
+    undrain: defineCommand({
+      sentence: 'Return a drained node to service.',
+      examples: ['mokv node undrain n2', 'mokv node undrain --all'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [nodeArgument],
+      flags: [allFlag],
+      schema: drainedSchema,
+      action: (run, id?: string) => drainNodes(run, id, { drained: false }),
+    }),
+    reload: defineCommand({
+      sentence: "Reload a node's certificates and ACL files.",
+      examples: ['mokv node reload n2', 'mokv node reload --all'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [nodeArgument],
+      flags: [allFlag],
+      schema: ({ z, nodesSchemas }) => nodesSchemas({ reloaded: z.boolean().optional() }),
+      action: reloadNodes,
+    }),
+    'log-level': defineCommand({
+      sentence: "Show a node's log level, or set it until the next restart.",
+      examples: [
+        'mokv node log-level --all',
+        'mokv node log-level debug --node n2',
+        'mokv node log-level info --all',
+      ],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [
+        argument('[level]', 'debug, info, warn or error (omit to show the current level)'),
+      ],
+      flags: logLevelFlags,
+      schema: ({ z, nodesSchemas }) => nodesSchemas({ log_level: z.string().optional() }),
+      action: setLogLevels,
+    }),
+  },
+};
+
+/** Throws UNHEALTHY, with the voter counts, if stopping these nodes would lose quorum. */
+async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
+  const [assessment, atLeader] = await withClient(run, (client, call) =>
+    Promise.all([
+      fetchClusterView(client, call).then(assess),
+      orFailure(client.cluster.okToStop(ids, call)),
+    ]),
+  );
+  for (const { what } of causesOf(assessment)) await printNote(run, what);
+  if (atLeader instanceof MokvError) throw atLeader;
+  // Use the more pessimistic of two results: the leader's and this client's own assessment. The leader's result is
+  // reliable during an election, because the call is retried until there is a leader. The client's assessment includes
+  // state that the leader cannot see, such as a member that is still replaying its log.
+  const assessed = okToStop(assessment.members.filter(isVoter), ids);
+  const isWorse =
+    assessment.status.role === 'leader' && atLeader.ok && assessed.healthy < atLeader.healthy;
+  const { ok, reason, voters, healthy, quorum } = isWorse ? assessed : atLeader;
+  const findings = assessment.findings.map(findingRecord);
+  const record = { ok, reason, voters, healthy, quorum, findings };
+  if (ok || isJson(run.options.output)) await printResult(run, { text: `OK: ${reason}`, record });
+  if (ok) return;
+  throw new MokvError('UNHEALTHY', `do not stop ${ids.join(', ')}: ${reason}`, {
+    hint:
+      voters === 1
+        ? [
+            'the cluster is unavailable while its only voter is down',
+            ...promotionNotes(assessment),
+          ].join('; ')
+        : "run 'mokv member list' to see which members are unhealthy",
+  });
+}
+
+function drainNodes(
+  run: Run<Partial<OptionsOf<typeof allFlag>>>,
+  id: string | undefined,
+  { drained }: { readonly drained: boolean },
+): Promise<void> {
+  return actOnNodes(run, id, async ({ cluster }, call) => {
+    await cluster.drain(drained, call);
+    return { text: drained ? 'drained' : 'no longer drained', record: { drained } };
+  });
+}
+
+function reloadNodes(run: Run<typeof allFlag>, id?: string): Promise<void> {
+  return actOnNodes(run, id, async ({ cluster }, call) => {
+    await cluster.reload(call);
+    return { text: 'reloaded', record: { reloaded: true } };
+  });
+}
+
+function setLogLevels(run: Run<typeof logLevelFlags>, level?: string): Promise<void> {
+  return actOnNodes(run, run.options.node, async ({ cluster }, call) => {
+    const activeLevel = await cluster.setLogLevel(level, call);
+    return { text: activeLevel, record: { log_level: activeLevel } };
+  });
+}
+
+function drainedSchema({ z, nodesSchemas }: SchemaParts) {
+  return nodesSchemas({ drained: z.boolean().optional() });
+}

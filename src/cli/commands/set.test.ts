@@ -1,0 +1,40 @@
+import { createReadStream, openSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { commandContext } from '../../../test/support/cli/command-run.ts';
+import { run } from '../dispatch.ts';
+
+const cluster = commandsForEachTest();
+
+it.each(['', 'terminal'])('set k=v with stdin %j suggests the correct syntax', async (stdin) => {
+  expect(await cluster.run('set k=v', { stdin })).toEqual({
+    exit: 2,
+    stdout: '',
+    stderr: `mokv: missing value for key "k=v"\nhint: mokv set k v; for an empty value: mokv set 'k=v' ''\n`,
+  });
+  expect(cluster.calls).toEqual([]);
+});
+
+it('/dev/null is not accepted as a value', async () => {
+  const context = commandContext(['set', 'a']);
+  const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });
+  onTestFinished(() => void stdin.close());
+  expect(await run({ ...context, stdin })).toBe(2);
+  expect(context.stderr.text).toContain('missing value for key "a"');
+});
+
+it('an empty pipe is accepted as a value, with a note unless - is passed', async () => {
+  expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('stdin was empty');
+  expect((await cluster.run('set b -', { stdin: '' })).stderr).toBe('');
+  expect((await cluster.run(['set', 'c=d', ''])).stderr).toBe('');
+  expect((await cluster.run('set e=f', { stdin: 'g' })).stderr).toBe('');
+  expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);
+});
+
+it('a REPL command reports a missing value if stdin was already consumed', async () => {
+  expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('missing value for key "b"'),
+  });
+  expect(cluster.store.applied).toEqual(['set a 1']);
+});

@@ -1,0 +1,205 @@
+import { fstatSync } from 'node:fs';
+import type { Condition, SetResult } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { checkKey, checkText } from '../../shared/keys/check-key.ts';
+import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
+import { slashVariantHint } from '../advice/slash-hint.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
+import {
+  argument,
+  flag,
+  type OptionsOf,
+  parseTtl,
+  parseWholeNumber,
+} from '../framework/arguments/flags.ts';
+import { isInteractiveRun } from '../framework/arguments/key-selection.ts';
+import { type InputContext, readValue, valueArgument } from '../framework/arguments/read-input.ts';
+import { hasFlag, valuesOf, type Words } from '../framework/arguments/split-words.ts';
+import {
+  ifRevFlag,
+  noteFlag,
+  parseOperationTtl,
+  requestIdFlag,
+  revisionCondition,
+} from '../framework/arguments/write-options.ts';
+import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
+import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
+import {
+  formatWriteResult,
+  isJson,
+  printNote,
+  printResult,
+  printWarning,
+} from '../framework/output/output.ts';
+import { printValue } from '../framework/output/value-output.ts';
+import type { KeyOperation } from '../framework/traits.ts';
+
+const flags = [
+  flag('--base64', 'decode the value from Base64'),
+  flag('--ttl <duration>', 'expire the key after this duration, e.g. 30s or 7d', parseTtl),
+  flag('--keep-ttl', "keep the key's existing expiry").conflicts(['ttl', 'lease']),
+  flag('--lease <lease>', "attach the key to this lease; see 'mokv lease'", parseWholeNumber),
+  flag('--if-absent', 'write only if the key does not exist').conflicts(['ifRev', 'ifValue']),
+  ifRevFlag,
+  flag('--if-value <value>', 'write only if the key has this value').conflicts('ifRev'),
+  flag('--prev', 'print the previous value, byte for byte'),
+  requestIdFlag,
+  noteFlag,
+];
+
+export const command = defineCommand({
+  sentence: 'Write a key and wait until a majority of servers have persisted it.',
+  examples: [
+    'mokv set cfg/a 1',
+    'mokv set cfg/logo @logo.png',
+    'mokv set cfg/dump < dump.bin',
+    "mokv set cfg/empty ''",
+    'mokv set cfg/offset -- -5',
+    'mokv set session/7 alice --ttl 30m',
+    'mokv set nodes/web-1 up --lease 12',
+    'mokv set cfg/a 2 --if-rev 48213',
+    'mokv set jobs/42 done --request-id job-42',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  arguments: [argument('<key>', 'key to write'), valueArgument],
+  flags,
+  schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
+    z.object({
+      key: keySchema,
+      rev: revisionSchema.optional(),
+      created: z.boolean().optional().describe('whether the key was created'),
+      previous: z
+        .object({ ...valueShape, ...metaShape })
+        .optional()
+        .describe('previous value and metadata (with --prev)'),
+    }),
+  traits: { excessHint, transaction: { flags: ['--ttl', '--keep-ttl'], operations } },
+  action: set,
+});
+
+async function set(run: Run<typeof flags>, key: string, typed: string | undefined): Promise<void> {
+  const { options } = run;
+  checkKey(key);
+  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValueError(run, key);
+  const value = await readValue(run, {
+    argument: typed,
+    isLiteral: Boolean(run.parsed?.literals?.length),
+    isBase64: options.base64 ?? false,
+  });
+  const isEmptyInput = typed === undefined && value.length === 0;
+  // Reject empty stdin if the user probably forgot the value: the key looks like `name=value`, stdin is a device such
+  // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
+  const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
+  if (isEmptyInput && isUnintended) throw noValueError(run, key);
+  const setOptions = {
+    ttlMs: options.ttl,
+    keepTtl: options.keepTtl,
+    returnPrevious: options.prev,
+    leaseId: options.lease,
+    condition: buildCondition(options),
+    requestId: options.requestId,
+  };
+  const result = await withClient(run, (client, call) =>
+    client.set(key, value, { ...call, ...setOptions }),
+  );
+  await print(run, key, result);
+  await warnAboutSlashVariant(run, key, result);
+  if (isEmptyInput) {
+    const hint = `to set an empty value explicitly: mokv set ${shellWord(relativeKeyPath(run, key))} '', or pass - for stdin`;
+    await printNote(run, `stdin was empty; ${quoted(key)} was set to an empty value`, hint);
+  } else if (isAssignment(key) && isAssignment(typed ?? '')) {
+    await printNote(
+      run,
+      `set a single key named ${quoted(key)}`,
+      "use 'mokv batch' to set multiple keys",
+    );
+  } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isInteractiveRun(run)) {
+    const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'`;
+    await printNote(
+      run,
+      `the shell may have removed double quotes from ${quoted(typed ?? '')}`,
+      hint,
+    );
+  }
+}
+
+async function warnAboutSlashVariant(
+  run: Run<typeof flags>,
+  key: string,
+  { created }: SetResult,
+): Promise<void> {
+  if (!created || !run.folder?.isTyped) return;
+  const hint = await withClient(run, (client, call) => slashVariantHint(run, client, call, key));
+  if (hint) await printWarning(run, `created a new key ${quoted(key)}`, hint);
+}
+
+/** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */
+function isAssignment(text: string): boolean {
+  return /^[^=?\s]+=[^=]/.test(text);
+}
+
+/**
+ * Whether stdin is a character device, such as the /dev/null provided by cron, CI and `ssh -n`. Empty input from a
+ * device suggests a forgotten value, whereas an empty pipe or file is assumed to be intentional.
+ */
+function isDevice(stdin: CommandContext['stdin']): boolean {
+  return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
+}
+
+function noValueError(place: FolderContext, key: string): MokvError {
+  const path = relativeKeyPath(place, key);
+  const equals = path.indexOf('=');
+  const words = isAssignment(path)
+    ? [path.slice(0, equals), path.slice(equals + 1)]
+    : [path, 'VALUE'];
+  return new MokvError('USAGE', `missing value for key ${quoted(key)}`, {
+    hint: `mokv set ${words.map(shellWord).join(' ')}; for an empty value: mokv set ${shellWord(path)} ''`,
+  });
+}
+
+function buildCondition({
+  ifAbsent,
+  ifRev,
+  ifValue,
+}: OptionsOf<typeof flags>): Condition | undefined {
+  if (ifAbsent) return { type: 'absent' };
+  if (ifValue === undefined) return revisionCondition(ifRev);
+  return { type: 'value', value: Buffer.from(checkText('the value', ifValue)) };
+}
+
+async function print(
+  run: Run<typeof flags>,
+  key: string,
+  { revision, created, previous }: SetResult,
+): Promise<void> {
+  const { stdout } = run;
+  if (run.options.prev && !isJson(run.options.output)) {
+    if (previous === undefined) return printNote(run, `created ${quoted(key)}`);
+    // For `set`, --base64 applies to the input, not the output.
+    return printValue(previous.value, { ...run.options, base64: false }, stdout);
+  }
+  const known = revision === 0 ? {} : { rev: revision, created };
+  const before = previous && { ...valueFields(previous.value), ...metaFields(previous) };
+  const record = { key, ...known, previous: before };
+  await printResult(run, { text: formatWriteResult(revision), record });
+}
+
+function excessHint({ operands: [key = '', ...words] }: Words): string {
+  // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
+  // the shell has stripped its double quotes.
+  const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
+  return `put the value in quotes, as in: mokv set ${shellWord(key)} ${shellWord(value)}`;
+}
+
+async function operations(words: Words, input: InputContext): Promise<KeyOperation[]> {
+  const text = valuesOf(words, '--ttl').at(-1);
+  const ttlMs = text === undefined ? undefined : parseOperationTtl(text);
+  const [key = '', typed] = words.operands;
+  const isLiteral = words.literals !== undefined;
+  // `-` (read from stdin) is not supported, because all REPL commands share one stdin.
+  if (words.operands.length !== 2 || (typed === '-' && !isLiteral)) return [];
+  const value = await readValue(input, { argument: typed, isLiteral, isBase64: false });
+  return [{ type: 'set', key, value, ttlMs, keepTtl: hasFlag(words, '--keep-ttl') }];
+}

@@ -1,0 +1,73 @@
+import { keyFields, metaFields, valueFields } from '../../../../shared/keys/key-json.ts';
+import { count } from '../../../../shared/text/quantity.ts';
+import { authorLine } from '../../../../terminal/author-line.ts';
+import { escapeLine } from '../../../../terminal/escape-control.ts';
+import { type Line, plain, textOf } from '../../../../terminal/styled-text.ts';
+import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
+import type { Run } from '../../../framework/command-context.ts';
+import { expiryText, type ItemMeta } from '../../../framework/output/value-output.ts';
+import type { ListedEntry } from './list-entries.ts';
+import {
+  isHumanOutput,
+  type KeyRecord,
+  type RecordOptions,
+  RecordPrinter,
+} from './record-printer.ts';
+
+export const columnFlags = [
+  flag('--keys-only', 'print only keys (default)').conflicts(['values', 'meta']),
+  flag('--values', 'print keys and values, tab-separated'),
+  flag('--meta', 'print key, revision, version and expiry, tab-separated').conflicts('values'),
+];
+type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> & RecordOptions;
+
+export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
+
+/** Streams one line per entry and returns the count. Throws at the end if any key was skipped. */
+export async function printEntries(
+  run: Run<EntryOutputOptions>,
+  entries: Entries,
+): Promise<number> {
+  const printer = new RecordPrinter(run);
+  try {
+    for await (const entry of entries) await printer.add(toRecord(entry, run));
+  } finally {
+    await printer.flush();
+  }
+  printer.skipped.end();
+  return printer.count;
+}
+
+function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
+  const { options } = run;
+  if (entry.type === 'group') {
+    const { prefix, keys } = entry;
+    const row = () => [plain(prefix, 'strong'), count(keys, 'key')] as const;
+    const hasColumns = options.values || options.meta;
+    return { key: prefix, json: () => ({ prefix, keys }), row: hasColumns ? row : undefined };
+  }
+  const { key, rawKey, value } = entry;
+  const meta = options.meta ? entry.meta : undefined;
+  const json = () => ({
+    ...keyFields(entry),
+    ...(options.values && valueFields(value)),
+    ...(meta && metaFields(meta)),
+    age_ms: entry.ageMs,
+  });
+  if (meta !== undefined) {
+    const author =
+      meta.author && isHumanOutput(run) ? [escapeLine(textOf(authorLine(meta.author)))] : [];
+    const after = [meta.modRevision, meta.version, expiryText(meta), ...author].join('\t');
+    return { key, rawKey, after, json, row: () => metaRow(key, meta, author) };
+  }
+  if (!options.values) return { key, rawKey, json };
+  return { key, rawKey, after: value, json, row: () => [plain(key, 'strong'), value] };
+}
+
+function metaRow(key: string, meta: ItemMeta, author: readonly string[]): readonly [Line, string] {
+  const numbers = [...plain(`rev ${meta.modRevision}`), ...plain(`version ${meta.version}`)];
+  return [
+    [...plain(key, 'strong'), ...numbers],
+    [`expires ${expiryText(meta)}`, ...author].join('  '),
+  ];
+}

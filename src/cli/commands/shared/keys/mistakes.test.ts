@@ -1,0 +1,64 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
+
+const node = nodeForEachTest();
+
+it('rejects a line whose condition would be dropped', async () => {
+  await node.kv.set('a', '1');
+  for (const line of [
+    'set a 2 -m --if-absent',
+    'set a 2 --request-id --if-rev=9',
+    'delete a --note --dry-run',
+    'import /dev/null --prefix --dry-run',
+    'kv put -modify-index=9 a 2',
+    'user add ann --read --observe',
+  ])
+    expect((await node.run(['repl', '-c', line])).exit, line).toBe(2);
+  expect((await node.run('set a 2 --if-value 1 --note=--if-absent')).exit).toBe(0);
+});
+
+it('warns of a write that does less than it seems to', async () => {
+  for (const [line, stdin, warning] of [
+    ['txn', '', 'the transaction is empty'],
+    ['txn', 'then: [{op: touch, key: a, ttl: 1h}]', 'no TTL was changed'],
+    ['txn', 'then: [{op: delete_range, prefix: tmp/*}]', 'no keys to delete under "tmp/*"'],
+    ['batch', 'set a {"b":1}', 'line 1: double quotes will be stripped from the JSON value'],
+    ['retention set c/*/db --versions 2', '', 'not a wildcard'],
+    ['retention purge --prefix c/* -y', '', 'not a wildcard'],
+    ['retention purge c/ -y', '', 'use --prefix'],
+  ] as const) {
+    expect(await node.run(line, { stdin })).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining(warning),
+    });
+  }
+});
+
+it.each([
+  ['set k {a: 1}', '', `mokv set k '{"a": 1}'`],
+  ['put k two words', '', "mokv set k 'two words'"],
+  ['repl s.txt', '', 'mokv repl < s.txt'],
+  ['repl get a', '', "mokv repl -c 'get a'"],
+  ['history', '', 'missing argument: KEY'],
+  ['import -', '{\n "db": {"host": "h"}\n}', "'mokv apply FILE'"],
+])('%s suggests a working command', async (line, stdin, hint) => {
+  const stderr = expect.stringContaining(hint);
+  expect(await node.run(line, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+});
+
+it.each([
+  ['application.yml', 'server:\n  port: 80\n'],
+  ['app.toml', '[server]\nport = 80\n'],
+  ['.env', 'PORT=80\n'],
+  ['app.properties', '# ports\nserver.port=80\n'],
+])('import %s suggests apply', async (name, text) => {
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-import-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const file = join(directory, name);
+  await writeFile(file, text);
+  const stderr = expect.stringContaining(`mokv apply ${file}\n`);
+  expect(await node.run(['import', file])).toEqual({ exit: 2, stdout: '', stderr });
+});

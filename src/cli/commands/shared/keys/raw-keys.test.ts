@@ -1,0 +1,31 @@
+import { beforeEach, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+
+beforeEach(() => cluster.store.putRaw(['p/\xff'], Buffer.from('v')));
+
+it('list prints the bytes of a non-UTF-8 key', async () => {
+  const { stdout } = await cluster.run(['list', '-o', 'json']);
+  expect(JSON.parse(Buffer.from(stdout, 'latin1').toString())).toEqual({
+    key: 'p/\ufffd',
+    key_b64: 'cC//',
+  });
+});
+
+it.each(['export', 'list --after p/\ufffd', 'apply - --prefix p/ --prune --yes'])(
+  '%s rejects the key and reports its name',
+  async (line) => {
+    expect(await cluster.run(line.split(' '), { stdin: '{"key":"a","value":"1"}' })).toMatchObject({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringMatching(/"p\/.+".* is not UTF-8/),
+    });
+    expect(cluster.store.revision).toBe(1);
+  },
+);
+
+it('delete --prefix deletes it', async () => {
+  expect(await cluster.run(['delete', '--prefix', 'p/', '--yes'])).toMatchObject({ exit: 0 });
+  expect(cluster.store.items.size).toBe(0);
+});

@@ -1,0 +1,32 @@
+import type { ErrorCode } from '../../../../shared/errors.ts';
+import type { HostPort } from '../../../../shared/net/host-port.ts';
+import type { RootFiles } from './root-files.ts';
+
+/** The IPC messages that `serve --attached` sends to its parent process. */
+export type NodeReport =
+  | ({ readonly type: 'started' } & StartedNode)
+  | ({ readonly type: 'progress' } & NodeProgress)
+  | {
+      readonly type: 'failed';
+      readonly code: ErrorCode;
+      readonly message: string;
+      readonly hint?: string | undefined;
+    };
+
+export interface StartedNode {
+  readonly name: string;
+  /** Where clients on this machine reach the node. */
+  readonly address: HostPort;
+  readonly logFile: string;
+  readonly isInsecure: boolean;
+  readonly root: RootFiles | undefined;
+}
+
+/** Sent on every change until the node is ready for the first time. */
+export interface NodeProgress {
+  readonly hasLeader: boolean;
+  /** Why the node is not ready; undefined when it is. */
+  readonly reason?: string | undefined;
+  /** The reason from the first warning in the node's log, such as a failure to join. */
+  readonly warning?: string | undefined;
+}

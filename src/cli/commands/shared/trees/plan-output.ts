@@ -1,0 +1,144 @@
+import { isUtf8 } from 'node:buffer';
+import { commonPrefixLength } from '../../../../shared/text/common-prefix.ts';
+import { formatBytes } from '../../../../shared/text/quantity.ts';
+import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
+import { escapeBytes, escapeLine } from '../../../../terminal/escape-control.ts';
+import type { Plan, PlannedChange } from '../../../../trees/plan/plan.ts';
+import type { LocalRun } from '../../../framework/command-context.ts';
+import { colorLevel, loadChalk } from '../../../framework/output/color.ts';
+import { diffLines } from '../../../framework/output/diff-lines.ts';
+import { isJson, printResult, writeRaw } from '../../../framework/output/output.ts';
+import type { SchemaParts } from '../../../framework/output/schema-parts.ts';
+
+const signs = { create: '+', update: '~', delete: '-' } as const;
+const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
+  '+': 'green',
+  '~': 'yellow',
+  '-': 'red',
+};
+
+/**
+ * Prints a line such as "+ cfg/a" per change, except with --quiet or JSON output. By default, values are shown only on
+ * a terminal, to keep secrets out of CI logs.
+ */
+export async function printPlan(
+  { stdout, options, environment }: LocalRun,
+  { changes }: Plan,
+  showsValues: boolean = stdout.isTTY === true,
+): Promise<void> {
+  if (options.quiet || isJson(options.output)) return;
+  const paint = await loadChalk(colorLevel(options, environment, stdout));
+  const painted = (line: string): string => {
+    const color = colors[line.trimStart().charAt(0)];
+    return `${color === undefined ? line : paint[color](line)}\n`;
+  };
+  for (const change of changes) {
+    const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? formatValues(change) : ''}`;
+    await writeRaw(stdout, text.split('\n').map(painted).join(''));
+  }
+}
+
+/** Prints the result of a plan, or the expected result with --dry-run. `outcomeSchema` describes the JSON record. */
+export function printOutcome(
+  run: LocalRun<{ readonly dryRun: boolean | undefined }>,
+  plan: Plan,
+  { rev, revisions }: { readonly rev: number | undefined; readonly revisions: number },
+  details?: object,
+): Promise<void> {
+  const { dryRun } = run.options;
+  const changes = plan.changes.map(({ action, key }) => ({ action, key }));
+  return printResult(run, {
+    text: `${formatSummary(plan, dryRun ? 'planned' : 'done')}${rev ? `, rev ${rev}` : ''}`,
+    record: {
+      changes,
+      ...countChanges(plan),
+      rev,
+      ...(revisions > 1 && { revisions }),
+      dry_run: dryRun,
+      ...details,
+    },
+  });
+}
+
+export function outcomeSchema({ z, keySchema, revisionSchema }: SchemaParts) {
+  const action = z.enum(['create', 'update', 'delete']);
+
+  return z.object({
+    changes: z.array(z.object({ action, key: keySchema })),
+    created: z.number(),
+    updated: z.number(),
+    deleted: z.number(),
+    unchanged: z.number(),
+    rev: revisionSchema.optional(),
+    revisions: z.number().optional().describe('number of revisions needed, if more than one'),
+    dry_run: z.literal(true).optional().describe('nothing was changed'),
+  });
+}
+
+export function countChanges({ changes, unchanged }: Plan) {
+  const countAction = (kind: keyof typeof signs) =>
+    changes.filter(({ action }) => action === kind).length;
+  return {
+    created: countAction('create'),
+    updated: countAction('update'),
+    deleted: countAction('delete'),
+    unchanged,
+  };
+}
+
+export function formatSummary(plan: Plan, state: 'planned' | 'done'): string {
+  const { created, updated, deleted, unchanged } = countChanges(plan);
+  return state === 'done'
+    ? `${created} created, ${updated} updated, ${deleted} deleted, ${unchanged} unchanged`
+    : `${created} to create, ${updated} to update, ${deleted} to delete, ${unchanged} unchanged`;
+}
+
+function formatValues(change: PlannedChange): string {
+  switch (change.action) {
+    case 'create':
+      return `\t${previewValue(change.after)}`;
+    case 'update':
+      return formatUpdate(Buffer.from(change.before.value), Buffer.from(change.after));
+    case 'delete':
+      return `\t${previewValue(change.before.value)}`;
+  }
+}
+
+const limits = {
+  /** Characters of context to show on each side of a change within a long line. */
+  contextChars: 40,
+} as const;
+
+/** Shows both values if they are short, and a line diff otherwise. */
+function formatUpdate(before: Buffer, after: Buffer): string {
+  if (before.equals(after)) return '\t(the same value)';
+  const both = `\t${previewValue(before)} -> ${previewValue(after)}`;
+  if (!isUtf8(before) || !isUtf8(after)) {
+    return `${both}, from offset ${commonPrefixLength(before, after)} on`;
+  }
+  const [old, next] = [before.toString(), after.toString()];
+  if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
+  const lines = trimContext(diffLines(old, next));
+  if (old.endsWith('\n') !== next.endsWith('\n')) {
+    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
+  }
+  return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
+}
+
+/** Trims the common prefix and suffix from a single-line change, so diffs of minified JSON stay readable. */
+function trimContext(lines: string[]): string[] {
+  const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
+  if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
+  const head = commonPrefixLength(old, next);
+  const tail = commonPrefixLength(old.slice(head).reverse(), next.slice(head).reverse());
+  const start = Math.max(head - limits.contextChars, 0);
+  const cut = Math.max(tail - limits.contextChars, 0);
+  const part = (line: string[]): string =>
+    `${start > 0 ? '…' : ''}${line.slice(start, line.length - cut).join('')}${cut > 0 ? '…' : ''}`;
+  return [`-${part(old)}`, `+${part(next)}`];
+}
+
+/** Returns a quoted preview of a text value, or the size of a binary value. */
+function previewValue(value: Uint8Array): string {
+  return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
+
+describe('with a cluster', () => {
+  const cluster = commandsForEachTest({ sharesClient: true });
+
+  it('export -o env reports a changed case, and keeps names on request', async () => {
+    cluster.setKeys({ 'p/TF_VAR_region': 'north', 'p/db/host': 'h' });
+    expect((await cluster.run('export p/ -o env')).stderr).toContain(
+      'TF_VAR_region -> TF_VAR_REGION',
+    );
+    const { stdout, stderr } = await cluster.run('export p/ -o env --keep-names');
+    expect([stdout, stderr]).toEqual(['TF_VAR_region=north\n# key: db/host\ndb_host=h\n', '']);
+    await cluster.run('apply - --format env --prefix q/', { stdin: stdout });
+    expect([...cluster.store.items.keys()]).toEqual(
+      expect.arrayContaining(['q/TF_VAR_region', 'q/db/host']),
+    );
+  });
+
+  it.each([
+    [
+      'p/ -o yaml',
+      { 'p/a': '1', 'p/a/b': '' },
+      '"p/a" cannot be both a value and the parent of "p/a/b"',
+    ],
+    ['p/ -o env', { 'p/a': '', 'p/b c': '' }, 'cannot convert key "p/b c" to a variable name'],
+    ['p/ -o env', { 'p/a': '\0' }, 'cannot write the value of "p/a"'],
+    ['p -o yaml', { 'p/a': '' }, 'does not end with /'],
+  ])('export %s prints nothing for %j', async (words, keys, message) => {
+    cluster.setKeys(keys);
+    expect(await cluster.run(`export ${words}`)).toEqual({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringContaining(message),
+    });
+  });
+
+  it.each([
+    ['yaml', '# empty key: ""\n# empty key: "db"\n# empty key: "db/"\ndb:\n  host: x\n'],
+    ['env', '# empty key: ""\n# empty key: "db/"\n# key: db\nDB=\'\'\n# key: db/host\nDB_HOST=x\n'],
+  ])('folder keys and empty sections survive an export as %s', async (format, stdin) => {
+    cluster.setKeys({ 'p/': '', 'p/db': '', 'p/db/': '', 'p/db/host': 'x' });
+    expect(await cluster.run(`export p/ -o ${format}`)).toEqual({
+      exit: 0,
+      stdout: stdin,
+      stderr: '',
+    });
+    await cluster.run('apply - --prefix q/', { stdin });
+    expect((await cluster.run('diff -r p/ q/')).exit).toBe(0);
+  });
+
+  it('numbers and Kubernetes labels are exported as they were applied', async () => {
+    const stdin =
+      'labels:\n  example.com/tier: web\npod:\n  app.kubernetes.io/name: a\nratio: 0.25\nv: "1.0"\n';
+    expect((await cluster.run('apply - --prefix p/', { stdin })).stderr).toBe('');
+    expect((await cluster.run('export p/ -o yaml')).stdout).toBe(stdin);
+  });
+
+  it('apply summarizes the changed keys that will not round-trip', async () => {
+    const stdin = 'a:\nb: "5432"\nc: 1.10\nd: no\ne: {text/html: x}\nf: {0: x}\ng/h: 1';
+    const { stderr } = await cluster.run('apply -', { stdin });
+    expect(stderr.split('mokv: export -o yaml will print ').slice(1)).toEqual([
+      '1 key ("a") as ""\n',
+      '1 key ("b") unquoted, as numbers or booleans\n',
+      '2 keys ("c", "d") quoted, as strings\n',
+      '1 key ("e/text/html") nested at each /\n',
+      '1 key ("f/0") as list items\n',
+    ]);
+    expect((await cluster.run('apply -', { stdin })).stderr).toBe('');
+  });
+
+  it('a variable updates the key that it maps to', async () => {
+    cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
+    const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
+    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be cleared');
+    expect((await apply('DB_HOST=new\nproxy=1\nPROXY=2')).stdout).toContain(
+      '+ p/PROXY\n~ p/db/host\n1 created',
+    );
+    cluster.setKeys({ 'p/db-host': '' });
+    expect((await apply('DB_HOST=x')).stderr).toContain('both map to the variable DB_HOST');
+  });
+
+  it('apply reports items left over from a longer list', async () => {
+    cluster.setKeys({ 'l/0': 'a', 'l/1': 'b' });
+    expect((await cluster.run('apply -', { stdin: 'l: [b]' })).stderr).toContain(
+      '1 key ("l/1") left over',
+    );
+  });
+});

@@ -1,0 +1,94 @@
+import { existsSync } from 'node:fs';
+import {
+  encodeSnapshotFile,
+  type SnapshotParts,
+  writeSnapshotFile,
+} from '../../../api/snapshot-file.ts';
+import { encodeOrigin, type SnapshotOrigin } from '../../../api/snapshot-head.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { count, formatBytes } from '../../../shared/text/quantity.ts';
+import { flag } from '../../framework/arguments/flags.ts';
+import type { LocalRun } from '../../framework/command-context.ts';
+import { printResult, write } from '../../framework/output/output.ts';
+import { createProgress, type Progress } from '../../framework/output/progress.ts';
+import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+
+export const replaceFileFlag = flag('--force', 'overwrite an existing file');
+
+/** Opens a snapshot, passes its parts to `consume`, and returns the result of `consume`. */
+type SnapshotSource = <Result>(
+  consume: (parts: SnapshotParts) => Promise<Result>,
+) => Promise<Result>;
+
+export async function saveParts(
+  run: LocalRun<typeof replaceFileFlag>,
+  file: string,
+  source: SnapshotSource,
+): Promise<void> {
+  if (file === '-') return saveToStdout(run, source);
+  if (!run.options.force && existsSync(file)) {
+    throw new MokvError('ALREADY_EXISTS', `${file} already exists`, {
+      hint: 'choose another name, or pass --force to overwrite it',
+    });
+  }
+  const { origin, result: fileBytes } = await saveWithProgress(run, source, (pieces) =>
+    writeSnapshotFile(file, pieces),
+  );
+  const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
+  const record = { file, ...encodeOrigin(origin), file_bytes: fileBytes };
+  await printResult(run, { lines: [line], record });
+}
+
+async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void> {
+  if (run.stdout.isTTY) {
+    throw new MokvError('USAGE', 'cannot write a snapshot to a terminal', {
+      hint: "specify a file, or redirect stdout: 'mokv snapshot save - > backup.snap'",
+    });
+  }
+  await saveWithProgress(run, source, async (pieces) => {
+    for await (const piece of pieces) await write(run.stdout, piece);
+  });
+}
+
+async function saveWithProgress<Result>(
+  run: LocalRun,
+  source: SnapshotSource,
+  consume: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
+): Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }> {
+  let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
+  const onRecords = (origin: SnapshotOrigin, records: number): void => {
+    const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
+    // A new snapshot header (`origin`) means that the download has restarted, so reset the progress bar.
+    if (started?.origin !== origin) {
+      started?.progress.end();
+      started = { origin, progress: createProgress(run, task) };
+    }
+    started.progress.set(records);
+  };
+  try {
+    const result = await source((parts) => consume(encodeSnapshotFile(parts, onRecords)));
+    invariant(started !== undefined, 'a snapshot must contain at least a header');
+    return { origin: started.origin, result };
+  } finally {
+    started?.progress.end();
+  }
+}
+
+export function savedSnapshotSchema(parts: SchemaParts) {
+  return snapshotOriginSchema(parts).extend({ file: parts.z.string() });
+}
+
+/** Schema for the snapshot metadata printed by every command that reads or writes a snapshot. */
+export function snapshotOriginSchema({ z, revisionSchema, unixMs }: SchemaParts) {
+  return z.object({
+    index: z.number().describe('log index'),
+    term: z.number(),
+    rev: revisionSchema,
+    keys: z.number(),
+    time_ms: unixMs,
+    node: z.string().describe('the node that the snapshot was taken from'),
+    version: z.string().describe('mokv version'),
+    file_bytes: z.number(),
+  });
+}

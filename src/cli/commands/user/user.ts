@@ -1,0 +1,106 @@
+import type { SubjectChange } from '../../../client/administration/access-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { argument, flag } from '../../framework/arguments/flags.ts';
+import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
+import { printNote } from '../../framework/output/output.ts';
+import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+import { issueFlags } from '../shared/users/credential-flags.ts';
+import { issueFile, printIssued, rejectAccessFileFlags } from '../shared/users/issue-file.ts';
+import {
+  buildGrant,
+  changeSubject,
+  formatPermissionsLine,
+  permissionFlags,
+  subjectCommands,
+} from '../shared/users/subject-commands.ts';
+import { readSubjects, subjectRecord, subjectSchema } from '../shared/users/subject-output.ts';
+import { readPassword } from './read-password.ts';
+
+const shared = subjectCommands('user', 'bob');
+
+const userArgument = argument('<user>', 'user name');
+
+const addFlags = [...permissionFlags('user'), ...issueFlags];
+
+const example = 'mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv';
+
+const passwdFlags = [flag('--remove', "remove the user's password")];
+
+export const command: GroupDeclaration = {
+  sentence: 'Manage users and their permissions.',
+  examples: [example, 'mokv user list', 'mokv user remove bob'],
+  subcommands: {
+    ...shared,
+    add: defineCommand({
+      ...shared.add,
+      sentence: 'Add a user with the given permissions; --out also writes an access file.',
+      examples: [example, 'mokv user add ci --role workers --out ci.mokv --credential token'],
+      flags: addFlags,
+      schema: schemaWithFile,
+      action: addUser,
+    }),
+    issue: defineCommand({
+      sentence: 'Issue a new access file for a user; existing files remain valid.',
+      examples: ['mokv user issue bob --out bob.mokv'],
+      exitCodes: shared.add.exitCodes,
+      arguments: [userArgument],
+      flags: issueFlags,
+      schema: schemaWithFile,
+      action: (run, name: string) => changeWithFile(run, { name }),
+    }),
+    passwd: defineCommand({
+      sentence: 'Set the password that etcd clients use to log in.',
+      examples: ['mokv user passwd bob', 'mokv user passwd bob < password.txt'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      notes: 'On a terminal, prompts twice. Otherwise, reads one line from stdin.',
+      arguments: [userArgument],
+      flags: passwdFlags,
+      schema: subjectSchema,
+      action: setPassword,
+    }),
+  },
+};
+
+function schemaWithFile(parts: SchemaParts) {
+  return subjectSchema(parts).extend({ file: parts.z.string().optional() });
+}
+
+async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
+  if (name.includes(':')) {
+    // The user may have typed etcdctl's NAME:PASSWORD, so don't echo the argument in the error.
+    throw new MokvError(
+      'USAGE',
+      'user names cannot contain a colon; NAME:PASSWORD is not supported',
+      {
+        hint: "add the user first, then set the password with 'mokv user passwd NAME'",
+      },
+    );
+  }
+  const change = { name, add: true, ...buildGrant(run.options) };
+  if (run.options.out !== undefined) return changeWithFile(run, change);
+  rejectAccessFileFlags(run.options, ['credential', 'ttl', 'dir']);
+  await changeSubject(run, change);
+  if (run.stderr.isTTY)
+    await printNote(
+      run,
+      `to issue credentials for ${name}: mokv user issue ${name} --out ${name}.mokv`,
+    );
+}
+
+async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange): Promise<void> {
+  const { out } = run.options;
+  if (out === undefined)
+    throw new MokvError('USAGE', 'no output file specified', {
+      hint: 'pass --out FILE, or --out - for stdout',
+    });
+  const issued = await issueFile(run, out, change);
+  const record = subjectRecord(issued.subject);
+  await printIssued(run, issued, { lines: [formatPermissionsLine(record)], record });
+}
+
+async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<void> {
+  // Check that the user exists before prompting for a password.
+  await readSubjects(run, 'user', name);
+  const password = run.options.remove ? '' : await readPassword(run, name);
+  await changeSubject(run, { name, password });
+}

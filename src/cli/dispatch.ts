@@ -1,0 +1,81 @@
+import { MokvError } from '../shared/errors.ts';
+import { nearestCommand } from './framework/arguments/subcommands.ts';
+import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
+import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './framework/exit-codes.ts';
+import { findTopic, type TopicName } from './framework/help/topics.ts';
+import { writeRaw } from './framework/output/output.ts';
+import { parseCommand } from './framework/parse-command.ts';
+import { reportError, reportFor } from './framework/report-error.ts';
+import { runAction } from './framework/run-action.ts';
+
+/**
+ * Runs one command line and returns the exit code. It never throws and never exits. A caller that has already parsed
+ * `context.argv` passes the result as `given`.
+ */
+export async function run(context: CommandContext, given?: ParsedCommand): Promise<number> {
+  let parsed = given;
+  try {
+    parsed ??= await parseCommand(context);
+    const [first, second] = parsed.words;
+    const topic = first === 'help' ? findTopic(second) : undefined;
+    if (topic !== undefined) await printTopic(context, topic);
+    else if (parsed.entry === undefined) return await runWithoutCommand(context, parsed);
+    else if (parsed.usageError) throw await withOtherToolHint(context, parsed.usageError);
+    else await runAction(context, parsed);
+    return 0;
+  } catch (error) {
+    if (error instanceof ReportedExit) return error.exitCode;
+    if (context.signal.aborted && isInterruption(error)) {
+      return exitCodeOfSignal(context.signal.reason);
+    }
+    const exitCode = await reportError(error, context, reportFor(parsed));
+    return context.signal.aborted ? exitCodeOfSignal(context.signal.reason) : exitCode;
+  }
+}
+
+/** Adds a hint for commands from other tools. The translation tables are loaded only after a parse error. */
+async function withOtherToolHint(context: CommandContext, error: MokvError): Promise<MokvError> {
+  const { withAdvice } = await import('./advice/other-tools/with-advice.ts');
+  return withAdvice(context, error);
+}
+
+/** Runs `mokv help TOPIC`. */
+async function printTopic({ stdout }: CommandContext, topic: TopicName): Promise<void> {
+  const { topicText } = await import('./framework/help/topic-text.ts');
+  const { otherToolsTopic } = await import('./advice/other-tools/help-topic.ts');
+  await writeRaw(stdout, topicText(topic, otherToolsTopic));
+}
+
+/** Runs `mokv`, `mokv --help`, `mokv help` and `mokv help --all`, and throws USAGE for an unknown command. */
+async function runWithoutCommand(context: CommandContext, parsed: ParsedCommand): Promise<number> {
+  const { stdout, stderr } = context;
+  const { name, words } = parsed;
+  const [first] = words;
+  const { allCommandsHelp, globalHelp } = await import('./framework/help/global-help.ts');
+  if (name === '--all') await writeRaw(stdout, allCommandsHelp(context));
+  else if (name === 'help' || (name === undefined && (first === '--help' || first === '-h'))) {
+    await writeRaw(stdout, await globalHelp(context, parsed));
+  } else if (first !== undefined)
+    throw await withOtherToolHint(context, unknownCommand(context, name));
+  else {
+    await writeRaw(stdout.isTTY ? stdout : stderr, await globalHelp(context, parsed));
+    if (!stdout.isTTY) return exitCodeOf('USAGE', 'client');
+  }
+  return 0;
+}
+
+const helpHint = "run 'mokv --help' to list the commands";
+
+function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
+  if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
+  const nearest = nearestCommand(context, name.toLowerCase());
+  return new MokvError('USAGE', `unknown command "${name}"`, {
+    hint: nearest === undefined ? helpHint : `did you mean 'mokv ${nearest}'?`,
+  });
+}
+
+/** Whether the error just reports a user interrupt, in which case it isn't printed. */
+function isInterruption(error: unknown): boolean {
+  if (error instanceof MokvError) return error.code === 'CANCELLED';
+  return error instanceof Error && error.name === 'AbortError';
+}

@@ -1,0 +1,53 @@
+import { InvalidArgumentError } from 'commander';
+import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
+import { type PastTime, tryParsePastTime } from '../../../shared/time/past-time.ts';
+import { flag, parseWholeNumber } from './flags.ts';
+
+const timeExamples = "10m, 14:30 or '2026-01-31 14:30'";
+
+export const asOfFlags = [
+  flag('--rev <n>', 'read as of this revision, if still retained', parseWholeNumber),
+  flag('--at <time>', `read at this time: ${timeExamples}`, (text) =>
+    parseTime(text, 'a time'),
+  ).conflicts('rev'),
+];
+
+export function parseRevisionOrTime(text: string): RevisionOrTime {
+  return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision or a time');
+}
+
+/**
+ * Parses the start of a period, given as a revision or a time. Subtracts 1 ms from an absolute time, so that the period
+ * includes changes made at exactly that time.
+ */
+export function parsePeriodStart(text: string): RevisionOrTime {
+  if (/^\d+$/.test(text)) return parseWholeNumber(text);
+  const time = parseExactTime(text, 'a revision or a time');
+  return 'agoMs' in time ? time : { timeMs: Math.max(time.timeMs - 1, 0) };
+}
+
+/** Parses the start of a period to Unix milliseconds, using the local clock. */
+export function parseSince(text: string): number {
+  const time = parseExactTime(text, 'a time');
+  return 'agoMs' in time ? Date.now() - time.agoMs : time.timeMs;
+}
+
+function parseTime(text: string, what: string): PastTime {
+  const time = parseExactTime(text, what);
+  if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
+  // Round up to the end of the second. `mokv history` prints timestamps without milliseconds, so a timestamp copied
+  // from its output would otherwise fall just before the change that it refers to.
+  return { timeMs: Math.min(time.timeMs + 999, Date.now()) };
+}
+
+function parseExactTime(text: string, what: string): PastTime {
+  const nowMs = Date.now();
+  const time = tryParsePastTime(text, nowMs);
+  if (time === undefined)
+    throw new InvalidArgumentError(`Expected ${what} such as ${timeExamples}.`);
+  if ('problem' in time) throw new InvalidArgumentError(time.problem);
+  if ('timeMs' in time && time.timeMs > nowMs) {
+    throw new InvalidArgumentError('The time must not be in the future.');
+  }
+  return time;
+}

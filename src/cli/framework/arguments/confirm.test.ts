@@ -1,0 +1,83 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type CommandRun, commandContext } from '../../../../test/support/cli/command-run.ts';
+import type { AddressOptions } from '../../../client/contexts/resolve-connection.ts';
+import { type OutputOptions, withOptions } from '../command-context.ts';
+import { type ConfirmOptions, confirm, requireConfirmable } from './confirm.ts';
+
+let home: string;
+
+beforeAll(async () => {
+  home = await mkdtemp(join(tmpdir(), 'mokv-confirm-'));
+  await mkdir(join(home, '.config', 'mokv'), { recursive: true });
+  const text = 'contexts:\n  prod: { production: true }\n  dev: {}\n';
+  await writeFile(join(home, '.config', 'mokv', 'config.yaml'), text, { mode: 0o600 });
+});
+
+afterAll(() => rm(home, { recursive: true }));
+
+describe('on a production cluster', () => {
+  const prompt = 'Delete 2 keys?\nThis is a production cluster. Type prod to continue: ';
+
+  it('accepts the context name', async () => {
+    expect(await ask({ typed: 'prod\n' }, { context: 'prod' })).toEqual(['yes', prompt]);
+  });
+
+  it.each(['y\n', 'yes\n', 'dev\n', 'PROD\n', '\n'])('treats %j as no', async (typed) => {
+    expect(await ask({ typed }, { context: 'prod' })).toEqual(['DECLINED', prompt]);
+  });
+
+  it('prompts in red when colors are enabled', async () => {
+    const [answer, shown] = await ask({ typed: 'prod\n' }, { context: 'prod', color: 'always' });
+    expect(answer).toBe('yes');
+    expect(shown).toBe(
+      'Delete 2 keys?\n\x1b[31mThis is a production cluster. Type prod to continue: \x1b[39m',
+    );
+  });
+
+  it('does not prompt with -y', async () => {
+    expect(await ask({ stdin: '' }, { context: 'prod', yes: true })).toEqual(['yes', '']);
+  });
+});
+
+describe('elsewhere', () => {
+  it.each([
+    ['y\n', 'yes'],
+    [' YES \n', 'yes'],
+    ['no\n', 'DECLINED'],
+    ['dev\n', 'DECLINED'],
+  ])('%j is %s', async (typed, answer) => {
+    expect(await ask({ typed }, { context: 'dev' })).toEqual([answer, 'Delete 2 keys? [y/N] ']);
+  });
+
+  it('treats EOF as no', async () => {
+    expect((await ask({ stdin: '' }, {}))[0]).toBe('DECLINED');
+  });
+});
+
+it.each([
+  [{ stdin: '' }, { input: true }, 'deleting requires confirmation, but stdin is not a terminal'],
+  [{ typed: 'y\n' }, { input: false }, 'deleting requires confirmation, but --no-input is set'],
+] as const)('fails early if it cannot prompt: %j %j', (run, options, message) => {
+  expect(() =>
+    requireConfirmable(
+      withOptions(commandContext([], run), { yes: false, ...options }),
+      'deleting',
+    ),
+  ).toThrow(message);
+});
+
+async function ask(
+  run: CommandRun,
+  options: Partial<ConfirmOptions> & AddressOptions & OutputOptions,
+): Promise<readonly [answer: unknown, shown: string]> {
+  const context = commandContext([], { ...run, environment: { home } });
+  const asking = withOptions(context, { yes: false, input: true, ...options });
+  const answer = await confirm(asking, 'Delete 2 keys?').then(
+    () => 'yes',
+    ({ code }) => code,
+  );
+  return [answer, context.stderr.text];
+}

@@ -1,0 +1,197 @@
+import { type Command, Option } from 'commander';
+import { type CallLimits, callTimeoutMs } from '../../../client/connection/call-limits.ts';
+import {
+  defaultEndpoints,
+  type ResolvedConnection,
+  resolveConnection,
+} from '../../../client/contexts/resolve-connection.ts';
+import type { CallOptions } from '../../../client/kv-api.ts';
+import type { ClientOptions, KvClient } from '../../../client/kv-client.ts';
+import type { AttemptTrace } from '../../../client/routing/routed-calls.ts';
+import { savedPinOptions } from '../../../client/routing/saved-pin.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
+import { parseEndpoint } from '../../../shared/net/host-port.ts';
+import { formatRtt } from '../../../shared/text/quantity.ts';
+import { redactSecrets } from '../../../shared/text/secret-text.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import type { Declaration, Run } from '../command-context.ts';
+import { durationOption, type OptionsOf } from './flags.ts';
+import type { noteFlag } from './write-options.ts';
+
+/** Registers the flags that populate ConnectionOptions. */
+export function addConnectionFlags(
+  command: Command,
+  { connection, timeout }: Pick<Declaration, 'connection' | 'timeout'>,
+): Command {
+  // Omit the short flag if the command already uses it, as `mokv repl -c` does.
+  const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
+  return command
+    .optionsGroup('Connection:')
+    .option(`${short}--context <context>`, "saved cluster and credentials; see 'mokv context'")
+    .option(
+      '-e, --endpoints <list>',
+      `servers to try in order; alias: --addr (default: ${defaultEndpoints})`,
+    )
+    .addOption(new Option('--addr <list>').hideHelp().conflicts('endpoints'))
+    .option('--cacert <file>', 'CA certificate (default: ~/.mokv/ca.pem)')
+    .option('--cert <file>', 'client certificate (default: ~/.mokv/root-client.pem)')
+    .option('--key <file>', 'client private key (default: ~/.mokv/root-client-key.pem)')
+    .option('--token-file <file>', 'authenticate with a token instead of a certificate')
+    .option('--server-name <name>', 'name to expect in the server certificate')
+    .option('--insecure', 'disable TLS, for nodes that run with --insecure')
+    .addOption(
+      connection === 'transfer'
+        ? durationOption('--timeout', 'idle timeout', timeout ?? '30s')
+        : durationOption('--timeout', 'timeout for the whole command', timeout ?? '5s'),
+    )
+    .option('-v, --verbose', 'log each request and its result to stderr');
+}
+
+type NoteOptions = Partial<OptionsOf<typeof noteFlag>>;
+
+/**
+ * Runs `use` with a client for the cluster selected by the options. Closes the client afterwards unless it belongs to
+ * the REPL's pool.
+ */
+export function withClient<Result>(
+  run: Run<NoteOptions>,
+  use: (client: KvClient, call: CallLimits) => Promise<Result>,
+): Promise<Result> {
+  const { timeout, note } = run.options;
+  const call = { deadline: Date.now() + timeout, signal: run.signal, note };
+  return withOpenClient(run, (client) => use(client, call));
+}
+
+/** Like withClient, but treats --timeout as an idle timeout, so a large transfer may take longer. */
+export function withTransferClient<Result>(
+  run: Run<NoteOptions>,
+  use: (client: KvClient, call: CallOptions) => Promise<Result>,
+): Promise<Result> {
+  const call = { patienceMs: run.options.timeout, signal: run.signal, note: run.options.note };
+  return withOpenClient(run, (client) => use(client, call));
+}
+
+/** Like withClient, but the client's reads are excluded from the server's load statistics. */
+export function withMonitoringClient<Result>(
+  run: Run,
+  use: (client: KvClient) => Promise<Result>,
+): Promise<Result> {
+  return withOpenClient(run, use, { monitoring: true });
+}
+
+async function withOpenClient<Result>(
+  run: Run,
+  use: (client: KvClient) => Promise<Result>,
+  { monitoring = false }: Pick<ClientOptions, 'monitoring'> = {},
+): Promise<Result> {
+  const { environment, clients, options } = run;
+  const key = poolKey(run, monitoring);
+  const expiry = clients?.expiry ?? run.expiry;
+  const traceToStderr = (attempt: AttemptTrace): void => {
+    clients?.trace?.(attempt);
+    run.stderr.write(formatTraceLine(attempt));
+  };
+  const open = async (): Promise<KvClient> =>
+    openClient(
+      await resolveConnection(environment, options),
+      { key, expiry },
+      {
+        // Don't route reads to the REPL's in-process node when flags target another cluster.
+        home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
+        trace: options.verbose ? traceToStderr : clients?.trace,
+        // Disable pipelining when tracing. The trace logs each RPC, and pipelined commands share one streaming RPC, so
+        // only the first would be logged.
+        pipeline: clients?.trace === undefined,
+        monitoring,
+        // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
+        // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
+        // client.
+        timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
+      },
+    );
+  let client: KvClient | undefined;
+  try {
+    client = await (clients?.open(key, open) ?? open());
+    return await use(client);
+  } catch (error) {
+    throw expiry?.explain(key, error) ?? (await withConnectionHint(error, run));
+  } finally {
+    if (clients === undefined) client?.close();
+  }
+}
+
+/**
+ * Adds a hint that names the flag, variable or context pointing at an unreachable cluster. The client library
+ * doesn't have this information.
+ */
+async function withConnectionHint(
+  error: unknown,
+  { environment, options, clients }: Run,
+): Promise<unknown> {
+  if (!(error instanceof MokvError)) return error;
+  if (error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
+  const connection = await resolveConnection(environment, options);
+  // Skip the hint in the REPL. The REPL passes its connection flags to commands as environment variables, so the hint
+  // would mention variables that the user never set.
+  if (clients !== undefined && environment.endpoints !== undefined) return error;
+  const { noClusterHint } = await import('./connection-hints.ts');
+  const hint = noClusterHint(error, connection, environment);
+  return hint === undefined ? error : wrapError(error, { hint });
+}
+
+/** Returns the client pool key. Commands for the same cluster and user share a client. */
+function poolKey({ environment, options }: Run, monitoring: boolean): string {
+  const settingNames = [
+    'context',
+    'endpoints',
+    'cacert',
+    'cert',
+    'key',
+    'tokenFile',
+    'serverName',
+    'insecure',
+  ] as const;
+  const values = settingNames.map((name) => [environment[name], options[name]]);
+  return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
+}
+
+/** Maps client library option names to CLI flags, so that the library's error hints mention the flags. */
+const flagNames = {
+  timeout: '--timeout',
+  certificates: '--cacert, --cert and --key',
+  authority: '--cacert',
+  serverName: '--server-name',
+  plainText: '--insecure',
+  endpoint: '-e HOST:PORT',
+};
+
+/** Lazily loads the client library and opens a client. The caller must close it. */
+async function openClient(
+  connection: ResolvedConnection,
+  { key, expiry }: { readonly key: string; readonly expiry: Run['expiry'] },
+  options: ClientOptions,
+): Promise<KvClient> {
+  const [{ optionNames }, { readSecurity }, { KvClient }, { HeldCredential }] = await Promise.all([
+    import('../../../client/option-names.ts'),
+    import('../../../client/connection/credentials.ts'),
+    import('../../../client/kv-client.ts'),
+    import('../expiry/held-credential.ts'),
+  ]);
+  Object.assign(optionNames, flagNames);
+  const addresses = connection.endpoints.value.map(parseEndpoint);
+  const pin = savedPinOptions(connection, (message, hint) => expiry?.add(message, hint));
+  const routing = { ...options, ...pin, failFast: true };
+  const [given, security] = [connection.security, await readSecurity(connection)];
+  if (given.type === 'insecure' || security === 'insecure' || expiry === undefined)
+    return new KvClient(addresses, security, routing);
+  const origin = given.type === 'token' ? given.token : given.cert;
+  const held = new HeldCredential(security, origin, () => expiry.check());
+  expiry.track(key, held);
+  return new KvClient(addresses, held.security, routing);
+}
+
+function formatTraceLine({ server, ms, failure }: AttemptTrace): string {
+  const result = failure === undefined ? 'OK' : `${failure.code} ${redactSecrets(failure.message)}`;
+  return `${escapeLine(`${server}: ${result}`)} (${formatRtt(ms)})\n`;
+}

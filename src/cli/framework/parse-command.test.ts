@@ -1,0 +1,138 @@
+import { describe, expect, it } from 'vitest';
+import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
+import { commandPaths, loadProgram } from './commander-tree.ts';
+import { parseCommand } from './parse-command.ts';
+
+function parse(line: string, output?: string) {
+  return parseCommand(commandContext(line.split(' '), { environment: { output } }));
+}
+
+describe('traits', () => {
+  it.each([
+    ['get a', true],
+    ['ls', true],
+    ['set a 1', false],
+    ['member list -j', true],
+    ['member remove n1', false],
+    ['member', false],
+    ['gossip keys list', true],
+    ['gossip keys use KEY', false],
+    ['ttl a', true],
+    ['ttl a --set never', false],
+    ['ttl -- --set', true],
+    ['ttl --match --clear', true],
+    ['invite -q list', false],
+    ['frobnicate', false],
+  ])('%s is read-only: %s', async (line, expected) => {
+    expect((await parse(line)).traits.changesData === false).toBe(expected);
+  });
+
+  it('all subcommands declared read-only exist', async () => {
+    const context = commandContext();
+    const paths = commandPaths(await loadProgram(context, context.commands)).map(([path]) => path);
+    for (const { name, readOnly = [] } of context.commands) {
+      if (readOnly !== true)
+        for (const path of readOnly) expect(paths).toContain(`${name} ${path}`);
+    }
+  });
+
+  it.each([
+    ['serve', true],
+    ['-o json serve --rpc-port 1', true],
+    ['serve --node-name --top', true],
+    ['serve --repl', false],
+    ['serve --top', false],
+    ['dev', false],
+    ['get serve', false],
+  ])('%s reloads on SIGHUP: %s', async (line, expected) => {
+    expect((await parse(line)).traits.isDaemon ?? false).toBe(expected);
+  });
+
+  it.each([
+    ['dev --repl', true],
+    ['dev --keep --repl', false],
+  ])('%s handles a closed pipe: %s', async (line, expected) => {
+    expect((await parse(line)).traits.onClosedPipe !== undefined).toBe(expected);
+  });
+
+  it.each([
+    ['events', true],
+    ['events -qf', false],
+    ['events --node -f', true],
+    ['get -- --raw', true],
+    ['get a --raw', false],
+  ])('%s is paged: %s', async (line, expected) => {
+    const { traits, isRaw } = await parse(line);
+    expect(traits.isPaged && !isRaw).toBe(expected);
+  });
+});
+
+describe('errors', () => {
+  it.each([
+    ['get -j', true],
+    ['get --json', true],
+    ['get -o json', true],
+    ['get --output ndjson', true],
+    ['get -ojson', true],
+    ['get --output=json', true],
+    ['get -qj', true],
+    ['get --rev x -j', true],
+    ['get --frobnicate -j', true],
+    ['get -j --rev', true],
+    ['member -j', true],
+    ['repl -o json', true],
+    ['frobnicate -j', true],
+    ['get -o plain', false],
+    ['get json', false],
+    ['get -o', false],
+    ['get -- -j', false],
+    ['get --default -j', false],
+    ['get --rev x --default --json', false],
+    ['frobnicate -- -j', false],
+    ['run --signal NOPE -- make -j', false],
+    ['lock a --frobnicate -- kubectl -o json', false],
+  ])('of %s are JSON: %s', async (line, expected) => {
+    expect((await parse(line)).isJson).toBe(expected);
+  });
+
+  it.each([
+    ['get a', true],
+    ['get a --hex', false],
+    ['lock a -- cc -o a.out --raw', true],
+  ])('of %s are JSON with MOKV_OUTPUT=json: %s', async (line, expected) => {
+    expect((await parse(line, 'json')).isJson).toBe(expected);
+  });
+
+  it.each([
+    ['lock a --frobnicate -- ls -h', "unknown option '--frobnicate'"],
+    ['member --frobnicate -- --help', "unknown option '--frobnicate'"],
+    ['get --default --tls --frobnicate', "unknown option '--frobnicate'"],
+    ['set a 1 -m --prev', '-m requires a value, but is followed by the flag --prev'],
+  ])('of %s', async (line, message) => {
+    expect(await runCommand(line.split(' '))).toMatchObject({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringContaining(`mokv: ${message}\n`),
+    });
+  });
+});
+
+it.each([
+  'get --default -h localhost',
+  'get --default -e http://a',
+  'get --default --prefix --meta',
+  'set a 1 --note=--prev',
+])('a value is not a flag in %s', async (line) => {
+  const { usageError, error, isHelp } = await parse(line);
+  expect(usageError ?? error ?? isHelp).toBeUndefined();
+});
+
+it.each([
+  ['set a @b', undefined],
+  ['set -- a @b', ['a', '@b']],
+  ['set -m -- a @b', undefined],
+  ['set -m -- a -- @b', ['@b']],
+  ['elect a -- b -- c', ['b', '--', 'c']],
+])('the literal words of %s are %j', async (line, literals) => {
+  expect((await parse(line)).literals).toEqual(literals);
+});

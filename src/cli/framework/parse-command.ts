@@ -1,0 +1,141 @@
+import { CommanderError } from 'commander';
+import { MokvError } from '../../shared/errors.ts';
+import { hasRedisHostFlag, sharedFlags, splitCommandLine } from './arguments/command-name.ts';
+import {
+  hasFlag,
+  isHelpRequest,
+  splitWords,
+  valuesOf,
+  type Words,
+} from './arguments/split-words.ts';
+import {
+  type CommandContext,
+  type CommandEntry,
+  type Declaration,
+  findCommand,
+  type ParsedCommand,
+} from './command-context.ts';
+import { commandPaths, loadProgram } from './commander-tree.ts';
+import { DeclaredCommand, defaultSubcommandOf } from './declare.ts';
+import type { Traits } from './traits.ts';
+
+/** Loads the command that `argv` names and parses its arguments. Prints nothing, and does not throw for bad input. */
+export async function parseCommand(
+  context: Pick<CommandContext, 'argv' | 'commands' | 'environment' | 'stdout'>,
+): Promise<ParsedCommand> {
+  const { name, rest } = splitCommandLine(context.argv);
+  const entry = findCommand(context, name ?? '');
+  const parsed =
+    entry === undefined
+      ? { ...splitWords(sharedFlags(), rest), traits: {} }
+      : await parseArguments(context, entry, rest);
+  const formats = requestedFormats(entry ? parsed : splitWords(sharedFlags(), context.argv));
+  if (formats.length === 0) formats.push(context.environment.output ?? '');
+  return {
+    ...parsed,
+    words: context.argv,
+    name,
+    entry,
+    isJson: formats.includes('json') || formats.includes('ndjson'),
+    isRaw: formats.includes('raw'),
+  };
+}
+
+async function parseArguments(
+  context: Pick<CommandContext, 'stdout'>,
+  entry: CommandEntry,
+  given: readonly string[],
+): Promise<Omit<ParsedCommand, 'words' | 'name' | 'entry' | 'isJson' | 'isRaw'>> {
+  const program = await loadProgram(context, [entry]);
+  // Unlike commander's `isDefault`, this leaves a mistyped subcommand to be reported as one.
+  const isImplied = /^-(?!(h|-help)$)/.test(given[0] ?? '-');
+  const implied = isImplied ? defaultSubcommandOf(program.commands[0]) : undefined;
+  const rest = implied === undefined ? given : [implied.name(), ...given];
+  let error: unknown;
+  try {
+    program.parse([entry.name, ...rest], { from: 'user' });
+  } catch (thrown) {
+    error = thrown;
+  }
+  // The last subcommand that commander reached.
+  const [path = '', command] =
+    commandPaths(program).findLast(([, one]) => one instanceof DeclaredCommand && one.words) ?? [];
+  if (!(command instanceof DeclaredCommand && command.words)) throw error;
+  const { words } = command;
+  const declaration = 'action' in command.declaration ? command.declaration : undefined;
+  const changesData = !isReadOnly(entry, path) && !isHelpRequest(words);
+  const traits = { changesData, ...declaredTraits(declaration, words) };
+  const parsed = { ...words, command, declaration, traits };
+  const misuse = findMisusedFlag(words);
+  if (misuse !== undefined) return { ...parsed, usageError: new MokvError('USAGE', misuse) };
+  if (!(error instanceof CommanderError))
+    return { ...parsed, error: error ?? findSwallowedFlag(command, words, rest) };
+  if (error.exitCode === 0) return { ...parsed, isHelp: true };
+  const hint = error.code === 'commander.excessArguments' ? traits.excessHint?.(words) : undefined;
+  return { ...parsed, usageError: toUsageError(error, path, hint) };
+}
+
+function declaredTraits(declaration: Declaration | undefined, { flags }: Words): Traits {
+  const { traits = {} } = declaration ?? {};
+  const given = flags.map(({ option }) => [option.attributeName(), true] as const);
+  return typeof traits === 'function' ? traits(Object.fromEntries(given)) : traits;
+}
+
+function isReadOnly({ name, readOnly = [] }: CommandEntry, path: string): boolean {
+  return readOnly === true || readOnly.some((subcommand) => path === `${name} ${subcommand}`);
+}
+
+/** Converts a commander error, whose message is "error: ..." with an optional suggestion on the second line. */
+function toUsageError(error: CommanderError, path: string, hint: string | undefined): MokvError {
+  const [line = '', suggestion] = error.message.split('\n');
+  const similar = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'did you mean $1?');
+  return new MokvError('USAGE', line.replace(/^error: /, ''), {
+    hint: hint ?? similar ?? `run 'mokv ${path} --help'`,
+    cause: error,
+  });
+}
+
+/** Includes the shared flags that this command lacks, so that a script that asked for JSON can read that error too. */
+function requestedFormats({ flags, unknown }: Words): string[] {
+  const lacking = unknown.length === 0 ? [] : splitWords(sharedFlags(), unknown).flags;
+  const all = { flags: [...flags, ...lacking] };
+  return [
+    ...valuesOf(all, '--output', '--write-out'),
+    ...(hasFlag(all, '--json') ? ['json'] : []),
+    ...(hasFlag(all, '--raw', '--base64', '--hex') ? ['raw'] : []),
+  ];
+}
+
+/**
+ * Returns an error message for `-h HOST` or `-e URL`. Both are other tools' syntax, which commander would silently
+ * accept.
+ */
+function findMisusedFlag(words: Words): string | undefined {
+  if (hasRedisHostFlag(words.unknown)) return '-h shows help; use -e to specify a server';
+  const hasUrl = valuesOf(words, '--endpoints').some((list) => /^https?:\/\/[^/]/.test(list));
+  return hasUrl ? 'an endpoint must be host:port, not a URL' : undefined;
+}
+
+/** Flags that take free text. If the value is the name of another flag, the user most likely omitted the real value. */
+const textFlags: readonly unknown[] = ['--note', '--prefix', '--request-id', '--read', '--write'];
+
+/** Catches a missing flag value: if $NOTE is empty in `-m $NOTE --dry-run`, commander uses `--dry-run` as the note. */
+function findSwallowedFlag(
+  { options }: DeclaredCommand,
+  { flags }: Words,
+  typed: readonly string[],
+): MokvError | undefined {
+  for (const { option, value = '' } of flags) {
+    const [next] = value.split('=');
+    if (!textFlags.includes(option.long) || !options.some(({ long }) => long === next)) continue;
+    // Commander does not report whether the value was a separate word.
+    const word = typed.find(
+      (one, at) => [option.short, option.long].includes(one) && typed[at + 1] === value,
+    );
+    if (word === undefined) continue;
+    return new MokvError('USAGE', `${word} requires a value, but is followed by the flag ${next}`, {
+      hint: `to pass ${next} as the value, use ${option.long}=${next}`,
+    });
+  }
+  return undefined;
+}

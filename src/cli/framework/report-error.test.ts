@@ -1,0 +1,27 @@
+import { PassThrough } from 'node:stream';
+import { expect, it, vi } from 'vitest';
+import { commandContext } from '../../../test/support/cli/command-run.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
+import { devQuorumHint } from '../../terminal/dashboard-host.ts';
+import { plain } from '../../terminal/styled-text.ts';
+import { reportError } from './report-error.ts';
+
+const noLeader = new MokvError('NO_LEADER', 'it failed', { hint: 'recover' });
+
+it.each([
+  ['dev', devQuorumHint, noLeader],
+  ['dev', devQuorumHint, wrapError(noLeader, { code: 'UNHEALTHY' })],
+  ['dev', 'see the file', wrapError(noLeader, { hint: 'see the file' })],
+  ['serve', 'recover', noLeader],
+] as const)('the console of %s --top shows the hint "%s"', async (type, hint, error) => {
+  const [show, onError] = [vi.fn(), vi.fn()];
+  const stderr = Object.assign(new PassThrough(), { show });
+  const dashboardHost = { type, welcome: [], control: vi.fn() };
+  await reportError(error, { ...commandContext([]), stderr, dashboardHost, onError });
+  expect(show).toHaveBeenCalledWith([
+    plain('mokv: it failed', 'bad'),
+    plain(`hint: ${hint}`, 'dim'),
+  ]);
+  expect(onError).toHaveBeenCalledWith('it failed');
+});

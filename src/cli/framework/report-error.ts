@@ -1,0 +1,77 @@
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { errorChain, wrapError } from '../../shared/failures.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
+import { redactSecrets } from '../../shared/text/secret-text.ts';
+import { devQuorumHint } from '../../terminal/dashboard-host.ts';
+import { plain } from '../../terminal/styled-text.ts';
+import type { CommandContext, ParsedCommand } from './command-context.ts';
+import type { Environment } from './environment.ts';
+import { type CommandKind, exitCodeOf } from './exit-codes.ts';
+import { formatStderrMessage, write } from './output/output.ts';
+
+interface Report {
+  readonly kind: CommandKind;
+  readonly json: boolean;
+}
+
+export function reportFor(parsed: ParsedCommand | undefined): Report {
+  return { kind: parsed?.entry?.kind ?? 'client', json: parsed?.isJson ?? false };
+}
+
+/** Prints a command's error on stderr and returns the exit code. */
+export async function reportError(
+  error: unknown,
+  context: CommandContext,
+  report: Report = reportFor(undefined),
+): Promise<number> {
+  const { stderr, environment, dashboardHost, onError } = context;
+  const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
+  const { text, exit, hasHint } = errorReport(shown, environment, report);
+  onError?.(redactSecrets(asMokvError(error).message));
+  if (stderr.show === undefined || report.json) await write(stderr, text);
+  else {
+    const lines = text.trimEnd().split('\n');
+    const hintAt = hasHint ? lines.length - 1 : -1;
+    await stderr.show(lines.map((line, at) => plain(line, at === hintAt ? 'dim' : 'bad')));
+  }
+  return exit;
+}
+
+/**
+ * Replaces the generic NO_LEADER hint with one for `mokv dev`. A hint that the command has customized is kept, because
+ * it may contain essential details, such as the location of unsaved edits.
+ */
+function withDevHint(error: unknown): unknown {
+  const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
+  const isInherited = noLeader && error instanceof MokvError && error.hint === noLeader.hint;
+  return isInherited ? wrapError(error, { hint: devQuorumHint }) : error;
+}
+
+/** Formats an error for stderr and determines the exit code. */
+export function errorReport(
+  error: unknown,
+  { debug, program }: Environment,
+  { kind, json } = reportFor(undefined),
+): { readonly text: string; readonly exit: number; readonly hasHint: boolean } {
+  const known = asMokvError(error);
+  const { code, message, requestId } = known;
+  const exit = exitCodeOf(code, kind);
+  // If a write's response was lost, its outcome can still be looked up by request ID for a while.
+  const request_id = requestId && `${requestId.client}/${requestId.sequence}`;
+  const hint = request_id
+    ? `run 'mokv outcome ${request_id}' to check whether the write was applied`
+    : known.hint;
+  const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
+  const lines = json
+    ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
+    : formatStderrMessage(message, hint, program);
+  return { text: redactSecrets(stack + lines), exit, hasHint: hint !== undefined };
+}
+
+/** Wraps anything other than a MokvError as INTERNAL, since it indicates a bug. */
+export function asMokvError(error: unknown): MokvError {
+  if (error instanceof MokvError) return error;
+  return new MokvError('INTERNAL', `internal error: ${messageOf(error)}`, {
+    hint: 'this is a bug in mokv; rerun with MOKV_DEBUG=1 for a stack trace',
+  });
+}

@@ -1,0 +1,82 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { parseDuration } from './arguments/flags.ts';
+import {
+  type CommandContext,
+  type OutputOptions,
+  type ParsedCommand,
+  withOptions,
+} from './command-context.ts';
+import { type Environment, type VariableKey, variableNames } from './environment.ts';
+import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
+import { formatStderrMessage, isJson, outputFormats, writeRaw } from './output/output.ts';
+
+/** Runs the action of a command line, or prints the help that it asks for. */
+export async function runAction(context: CommandContext, parsed: ParsedCommand): Promise<void> {
+  const { command, declaration } = parsed;
+  if (parsed.isHelp) return writeRaw(context.stdout, command?.helpInformation() ?? '');
+  if (parsed.error || command === undefined || declaration === undefined) throw parsed.error;
+  applyEnvironment(command, context.environment);
+  const timeoutSource = command.getOptionValueSource('timeout');
+  const options = { ...command.opts<OutputOptions>(), timeoutSource };
+  const run = Object.assign(withOptions(context, options), { parsed });
+  const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
+  if (declaration.connection === 'none') return act();
+  const expiry = context.clients?.expiry ?? new ExpiryWarnings();
+  Object.assign(run, { expiry });
+  if (options.quiet) return act();
+  const warn = (message: string, hint: string): void =>
+    void run.stderr.write(formatStderrMessage(message, hint, run.environment.program));
+  return expiry.during({ isJson: isJson(options.output), warn }, act);
+}
+
+/** Fills in omitted flags from the environment and resolves the output format. */
+function applyEnvironment(command: Command, environment: Environment): void {
+  const { timeout, output, consistency } = environment;
+  if (timeout !== undefined && command.getOptionValueSource('timeout') === 'default') {
+    command.setOptionValueWithSource('timeout', parseTimeoutVariable(timeout), 'env');
+  }
+  command.setOptionValue('output', resolveFormat(command, output));
+  if (consistency !== undefined && command.getOptionValueSource('consistency') === 'default') {
+    const choices = choicesOf(command, '--consistency');
+    if (!choices.includes(consistency)) {
+      throw invalidVariableError('consistency', consistency, `one of ${choices.join(', ')}`);
+    }
+    command.setOptionValueWithSource('consistency', consistency, 'env');
+  }
+}
+
+function parseTimeoutVariable(variable: string): number {
+  try {
+    return parseDuration(variable);
+  } catch (error) {
+    if (!(error instanceof InvalidArgumentError)) throw error;
+    const expected = 'a duration such as 500ms, 5s or 1m, up to 24h';
+    throw invalidVariableError('timeout', variable, expected);
+  }
+}
+
+/**
+ * Resolves the output format. Flags override MOKV_OUTPUT, which is ignored if the command doesn't support its format.
+ */
+function resolveFormat(command: Command, variable: string | undefined): string | undefined {
+  const preset = variable === 'simple' ? 'plain' : variable;
+  if (preset !== undefined && !outputFormats.some((format) => format === preset)) {
+    throw invalidVariableError('output', preset, `one of ${outputFormats.join(', ')}`);
+  }
+  const { raw, json, writeOut, output = writeOut, base64, hex } = command.opts();
+  if (raw) return 'raw';
+  if (json) return 'json';
+  if (output || base64 || hex) return output;
+  return choicesOf(command, '--output').find((format) => format === preset);
+}
+
+function choicesOf(command: Command, flag: string): readonly string[] {
+  return command.options.find(({ long }) => long === flag)?.argChoices ?? [];
+}
+
+function invalidVariableError(key: VariableKey, value: string, expected: string): MokvError {
+  const hint = `expected ${expected}`;
+  return new MokvError('USAGE', `invalid ${variableNames[key]} ${quoted(value)}`, { hint });
+}

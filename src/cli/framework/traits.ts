@@ -1,0 +1,41 @@
+import type { AnyOperation } from '../../client/kv-api.ts';
+import type { InputContext } from './arguments/read-input.ts';
+import type { Words } from './arguments/split-words.ts';
+
+/** What the framework and the REPL need to know about a command, so that they never test its name. */
+export interface Traits {
+  /** Overrides `readOnly` in the command table, for a command whose flags decide. */
+  readonly changesData?: boolean;
+  /** The output is text that may be long but ends, so the REPL shows it in a pager. */
+  readonly isPaged?: boolean;
+  /** SIGHUP reloads the configuration. Otherwise it means that the terminal has closed, and interrupts the command. */
+  readonly isDaemon?: boolean;
+  /** Replaces the default for a closed stdout pipe, which is to exit with 0. May throw the command's error. */
+  readonly onClosedPipe?: () => void;
+  /**
+   * Exceptions to how the REPL resolves a `<key>` argument. 'none': it is not a key of the store. 'optional': without
+   * it, the command applies to the current folder.
+   */
+  readonly keyArgument?: 'none' | 'optional';
+  /** Returns the hint for a "too many arguments" error. */
+  readonly excessHint?: (words: Words) => string | undefined;
+  /** Allows the command between the REPL's `multi` and `exec`. */
+  readonly transaction?: {
+    /** The long names of the supported flags. A command may have one of them. */
+    readonly flags?: readonly string[];
+    /** Returns no operations if a transaction does not support these arguments. The caller checks the keys. */
+    readonly operations: (
+      words: Words,
+      input: InputContext,
+    ) => KeyOperation[] | Promise<KeyOperation[]>;
+  };
+}
+
+export type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
+
+/** Traits, or a function that receives which flags the command line has. Their values may be invalid. */
+export type TraitsOf<Options> =
+  Traits | ((given: { readonly [Name in keyof Options]?: true }) => Traits);
+
+/** The REPL handles a closed pipe itself, because its exit code depends on whether it has commands left to run. */
+export const replTraits: Traits = { onClosedPipe: () => undefined };

@@ -1,0 +1,86 @@
+import { dirname, join } from 'node:path';
+import type { CommandContext } from '../cli/framework/command-context.ts';
+import type { Environment } from '../cli/framework/environment.ts';
+import { exitCodeOfSignal } from '../cli/framework/exit-codes.ts';
+import { colorLevel, loadChalk } from '../cli/framework/output/color.ts';
+import { reportError } from '../cli/framework/report-error.ts';
+import { contextFilePath } from '../client/contexts/context-file.ts';
+import { resolveConnection } from '../client/contexts/resolve-connection.ts';
+import { MokvError } from '../shared/errors.ts';
+import type { HostPort } from '../shared/net/host-port.ts';
+import { History, historyPath } from './editor/history.ts';
+import type { Keyboard } from './editor/terminal-input.ts';
+import { InteractiveShell, PromptedInput } from './interactive-shell.ts';
+import { TerminalOutput } from './output/terminal-output.ts';
+import { readSettings, writeSettings } from './saved-settings.ts';
+import { Session } from './session/session.ts';
+import { defaultSettings } from './session/settings.ts';
+
+/** Runs the interactive REPL until the user exits, and returns the exit code. */
+export async function runInteractive(
+  outer: CommandContext,
+  home: HostPort | undefined,
+): Promise<number> {
+  const { environment, signal } = outer;
+  const paint = await loadChalk(colorLevel({}, environment, outer.stdout));
+  const screen = new TerminalOutput(outer.stdout, outer.stderr, paint);
+  const connection = await resolveConnection(environment, {});
+  const context: CommandContext = {
+    ...outer,
+    environment: { ...environment, context: connection.context.value },
+    stdout: screen.stdout,
+    stderr: screen.stderr,
+    // Each command gets its own stdin.
+    get stdin() {
+      return new PromptedInput((input) => shell.requestLine(input));
+    },
+  };
+  const report = async (error: unknown): Promise<void> => {
+    await reportError(error, context);
+  };
+
+  /** Report errors from the settings and history files but continue, since the REPL works without them. */
+  const reportExpected = async (error: unknown): Promise<undefined> => {
+    if (!(error instanceof MokvError)) throw error;
+    await report(error);
+  };
+  const settingsFile = settingsPath(environment);
+  const settings = (await readSettings(settingsFile).catch(reportExpected)) ?? defaultSettings();
+  const session = new Session({
+    context,
+    connection,
+    settings,
+    home,
+    isInteractive: true,
+    terminal: { lend: (work) => shell.lend(work), page: (work) => shell.page(work) },
+    saveSettings: () => writeSettings(settingsFile, settings),
+    clearScreen: () => shell.clearScreen(),
+  });
+  const saved = await History.open(historyPath(environment)).catch(reportExpected);
+  const history = saved ?? (await History.open(undefined));
+  // runShell has checked that stdin is a terminal.
+  const input = outer.stdin as Keyboard;
+  const output = outer.stdout;
+  const shell: InteractiveShell = new InteractiveShell({
+    session,
+    history,
+    screen,
+    paint,
+    input,
+    output,
+    signal,
+    report,
+  });
+  try {
+    await shell.run();
+    return signal.aborted ? exitCodeOfSignal(signal.reason) : 0;
+  } finally {
+    await session.close();
+  }
+}
+
+/** Returns the settings file's path, or undefined if there is no home directory. */
+function settingsPath(environment: Environment): string | undefined {
+  const contexts = contextFilePath(environment);
+  return contexts && join(dirname(contexts), 'replrc');
+}
