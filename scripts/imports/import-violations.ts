@@ -54,8 +54,8 @@ function isAllowed({ file, target }: Import): boolean {
 function buildDirectoryGraph(imports: readonly Import[]): DirectoryGraph {
   const graph: DirectoryGraph = new Map();
   for (const one of imports) {
-    const from = one.file.split('/').slice(0, -1);
-    const to = one.target.split('/').slice(0, -1);
+    const from = directoriesOf(one.file);
+    const to = directoriesOf(one.target);
     const fork = from.findIndex((name, depth) => name !== to[depth]);
     if (fork === -1 || fork === to.length) continue;
     const directory = from.slice(0, fork + 1).join('/');
@@ -63,6 +63,14 @@ function buildDirectoryGraph(imports: readonly Import[]): DirectoryGraph {
     graph.set(directory, neighbors.set(to.slice(0, fork + 1).join('/'), one));
   }
   return graph;
+}
+
+/** The REPL is a layer between the CLI's framework and its commands, so it counts as their sibling. */
+function directoriesOf(path: string): string[] {
+  return path
+    .replace(/^repl\//, 'cli/repl/')
+    .split('/')
+    .slice(0, -1);
 }
 
 /** Finds the shortest cycle through each directory, then removes that directory to avoid duplicate reports. */

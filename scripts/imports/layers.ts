@@ -8,6 +8,15 @@ const belowServer = [
   'node/config/node-config.ts',
 ];
 
+const belowFramework = ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'];
+
+/** The REPL runs commands through the dispatcher, and imports none of them. */
+const belowCommands = [
+  ...belowFramework,
+  '{pki,supervisor,trees}/**',
+  'cli/{framework/**,advice/**,dispatch.ts}',
+];
+
 /**
  * The imports allowed for each directory in src/, in addition to its own files. The longest matching path wins.
  * Patterns are globs that match files under src/, Node built-ins (`node:`) or packages (`npm:`).
@@ -33,18 +42,18 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'supervisor/': ['{shared,api,client}/**', 'node:*', 'npm:liquidjs'],
 
   // The dashboard and CLI access a cluster only through client/. The dashboard uses the REPL through the interface in
-  // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads a node's files.
+  // terminal/command-shell.ts. Only `serve`, `init` and `data` import the node.
   'terminal/': ['{shared,api,client}/**', 'node:*', 'npm:{*,*/*}'],
   'tui/': ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'],
-  'cli/': [
-    '{shared,api,client,grpc-js,pki,supervisor,terminal,trees,tui}/**',
-    'node:*',
-    'npm:{*,*/*}',
-  ],
-  'cli/nodes/serve.ts': ['**'],
-  'cli/nodes/serve/': ['**'],
-  'cli/nodes/data/': ['**'],
-  'cli/nodes/cert/rotate-ca.ts': ['{shared,pki,cli}/**', 'node/config/managed-file.ts'],
+  'cli/': [...belowCommands, '{grpc-js,repl,tui}/**'],
+  'cli/framework/': belowFramework,
+  'cli/advice/': [...belowFramework, 'cli/framework/**'],
+  'repl/': belowCommands,
+  'cli/commands/shared/': [...belowCommands, 'repl/**'],
+  'cli/commands/init.ts': ['**'],
+  'cli/commands/serve/': ['**'],
+  'cli/commands/data/': ['**'],
+  'cli/commands/cert/rotate-ca.ts': ['{shared,pki,cli}/**', 'node/config/managed-file.ts'],
 
   // Deterministic core modules. Lint rules in biome.json ban clocks, timers and promises here.
   'node/raft/': ['shared/**'],
