@@ -136,3 +136,9 @@ it.each([
 ])('the literal words of %s are %j', async (line, literals) => {
   expect((await parse(line)).literals).toEqual(literals);
 });
+
+it('keeps the flags before the command when a later value is --', async () => {
+  const parsed = await parse('-j set -m -- k -- -v');
+  expect(parsed).toMatchObject({ isJson: true, operands: ['k', '-v'] });
+  expect(parsed.command?.opts().note).toBe('--');
+});

@@ -1,6 +1,12 @@
 import { CommanderError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
-import { hasRedisHostFlag, sharedFlags, splitCommandLine } from './arguments/command-name.ts';
+import {
+  type CommandLine,
+  hasRedisHostFlag,
+  sharedFlags,
+  splitCommandLine,
+  withFlags,
+} from './arguments/command-name.ts';
 import {
   hasFlag,
   isHelpRequest,
@@ -23,12 +29,13 @@ import type { Traits } from './traits.ts';
 export async function parseCommand(
   context: Pick<CommandContext, 'argv' | 'commands' | 'environment' | 'stdout'>,
 ): Promise<ParsedCommand> {
-  const { name, rest } = splitCommandLine(context.argv);
+  const line = splitCommandLine(context.argv);
+  const { name, rest, leading } = line;
   const entry = findCommand(context, name ?? '');
   const parsed =
     entry === undefined
-      ? { ...splitWords(sharedFlags(), rest), traits: {} }
-      : await parseArguments(context, entry, rest);
+      ? { ...splitWords(sharedFlags(), withFlags(rest, leading)), traits: {} }
+      : await parseArguments(context, entry, line);
   const formats = requestedFormats(entry ? parsed : splitWords(sharedFlags(), context.argv));
   if (formats.length === 0) formats.push(context.environment.output ?? '');
   return {
@@ -44,9 +51,11 @@ export async function parseCommand(
 async function parseArguments(
   context: Pick<CommandContext, 'stdout'>,
   entry: CommandEntry,
-  given: readonly string[],
+  line: CommandLine,
 ): Promise<Omit<ParsedCommand, 'words' | 'name' | 'entry' | 'isJson' | 'isRaw'>> {
   const program = await loadProgram(context, [entry]);
+  const options = commandPaths(program).flatMap(([, one]) => one.options);
+  const given = withFlags(line.rest, line.leading, options);
   // Unlike commander's `isDefault`, this leaves a mistyped subcommand to be reported as one.
   const isImplied = /^-(?!(h|-help)$)/.test(given[0] ?? '-');
   const implied = isImplied ? defaultSubcommandOf(program.commands[0]) : undefined;

@@ -1,7 +1,7 @@
 import type { Argument } from 'commander';
 import { withLowerCaseNames } from '../../cli/advice/other-tools/lowercase-names.ts';
 import { translate } from '../../cli/advice/other-tools/translate.ts';
-import { splitCommandLine } from '../../cli/framework/arguments/command-name.ts';
+import { splitCommandLine, withFlags } from '../../cli/framework/arguments/command-name.ts';
 import { valuesOf } from '../../cli/framework/arguments/split-words.ts';
 import type { CommandContext, ParsedCommand } from '../../cli/framework/command-context.ts';
 import { parseCommand } from '../../cli/framework/parse-command.ts';
@@ -25,10 +25,12 @@ export async function rejectShellSyntax(
   source: Source,
 ): Promise<void> {
   for (const command of commands.filter((words) => words.some(hasShellCharacter))) {
-    const { name = '', rest } = splitCommandLine(
-      await withLowerCaseNames(context, withoutRepeat(command)),
-    );
-    for (const words of nativeCommands([name, ...rest])) {
+    const {
+      name = '',
+      rest,
+      leading,
+    } = splitCommandLine(await withLowerCaseNames(context, withoutRepeat(command)));
+    for (const words of nativeCommands([name, ...withFlags(rest, leading)])) {
       const word = await findSyntax(context, words, source);
       if (word === undefined) continue;
       throw new MokvError(

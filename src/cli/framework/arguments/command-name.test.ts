@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { splitCommandLine } from './command-name.ts';
+import { splitCommandLine, withFlags } from './command-name.ts';
 
 describe('splitCommandLine', () => {
   it.each([
@@ -22,6 +22,7 @@ describe('splitCommandLine', () => {
     [['--context', '--bootstrap'], undefined, ['--context', '--bootstrap']],
     [['--key', '-c', 'get'], 'get', ['--key', '-c']],
   ])('%j', (argv, name, rest) => {
-    expect(splitCommandLine(argv)).toEqual({ name, rest });
+    const line = splitCommandLine(argv);
+    expect([line.name, withFlags(line.rest, line.leading)]).toEqual([name, rest]);
   });
 });

@@ -3,7 +3,7 @@ import { outputFormats } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addConnectionFlags } from './connection-options.ts';
 import { consistencyFlags } from './consistency-option.ts';
-import { endOfFlags } from './split-words.ts';
+import { endOfFlags, splitWords } from './split-words.ts';
 
 let shared: readonly Option[] | undefined;
 
@@ -33,8 +33,10 @@ const nodeFlag =
 export interface CommandLine {
   /** The command name, or undefined if no command was given. */
   readonly name: string | undefined;
-  /** The arguments after the name, followed by the flags that preceded it. */
+  /** The arguments after the name. */
   readonly rest: readonly string[];
+  /** Flags to add to the arguments, such as those that preceded the name. */
+  readonly leading?: readonly string[];
 }
 
 /**
@@ -48,14 +50,14 @@ export function splitCommandLine(argv: readonly string[]): CommandLine {
   if (startsNode(names, name)) return { name: 'serve', rest: argv };
   if (name === undefined && names.includes('--version')) return { name: 'version', rest: [] };
   if (name === 'help' && rest[0] !== undefined) {
-    return { name: rest[0], rest: withFlags(rest.slice(1), ['--help']) };
+    return { name: rest[0], rest: rest.slice(1), leading: ['--help'] };
   }
   // Expand -c before moving it after the command, which may define its own -c.
   const leading = flags.flatMap(([flag, ...value]) => [
     flag === '-c' ? '--context' : flag,
     ...value,
   ]);
-  return { name, rest: withFlags(rest, leading) };
+  return { name, rest, leading };
 }
 
 /** Returns the index of the command, or the length of `argv` if there is none. */
@@ -77,9 +79,14 @@ function startsNode(flags: readonly string[], next: string | undefined): boolean
   return names.some((name) => name === '--bootstrap' || nodeFlag.test(name));
 }
 
-/** Adds flags to the end of a command, but before `--`. */
-export function withFlags(words: readonly string[], flags: readonly string[]): readonly string[] {
-  return words.toSpliced(endOfFlags(words), 0, ...flags);
+/** Adds flags to the end of a command, but before `--`, unless that is the value of one of `options`. */
+export function withFlags(
+  words: readonly string[],
+  flags: readonly string[] = [],
+  options: readonly Option[] = [],
+): readonly string[] {
+  const literals = flags.length === 0 ? undefined : splitWords(options, words).literals;
+  return words.toSpliced(literals ? -literals.length - 1 : words.length, 0, ...flags);
 }
 
 /** Whether `-h` specifies a host, as in redis-cli, instead of requesting help. */
