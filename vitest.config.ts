@@ -11,32 +11,34 @@ const realProcesses = {
   globalSetup: 'test/support/processes/build-once.ts',
 };
 
-/**
- * Test files in a worker share modules, because reloading them per file takes longer than the tests themselves. The
- * timeouts allow for a busy machine.
- */
-const oneProcess = {
+/** Test files in a worker share modules, because reloading them per file takes longer than the tests themselves. */
+const sharedWorkers = {
   isolate: false,
-  testTimeout: 50_000,
-  hookTimeout: 50_000,
-  setupFiles: ['compare-buffers', 'restore-option-names', 'skip-fsync'].map(
-    (name) => `test/support/setup/${name}.ts`,
-  ),
   // Node loads the source itself. Vite's runner is slower to load it, and turns each use of an import into a getter call.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     '--import=./test/support/setup/load-modules.ts',
     '--conditions=mokv-source',
     '--no-deprecation',
-    // With V8's defaults, a third of the CPU time goes to garbage collection and to optimizing code that runs briefly.
+    // With V8's defaults, almost a third of the CPU time goes to garbage collection and to optimizing short-lived code.
     '--min-semi-space-size=32',
-    '--initial-old-space-size=512',
+    '--initial-old-space-size=256',
     '--external-memory-accounted-in-global-limit',
     '--single-threaded-gc',
     '--no-memory-reducer',
     '--no-flush-bytecode',
-    '--max-opt=2',
+    '--invocation-count-for-turbofan=30000',
   ],
+};
+
+/** The timeouts allow for a busy machine. */
+const oneProcess = {
+  ...sharedWorkers,
+  testTimeout: 50_000,
+  hookTimeout: 50_000,
+  setupFiles: ['compare-buffers', 'restore-option-names', 'skip-fsync'].map(
+    (name) => `test/support/setup/${name}.ts`,
+  ),
   // The same build of React as in the bundle.
   env: { NODE_ENV: 'production' },
 };
@@ -46,18 +48,13 @@ const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
 /** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
 const shortenedTests = [
-  'src/node/kv/{store,overdue-keys,snapshot/snapshot,tree/items}.test.ts',
+  'src/node/kv/{store,overdue-keys,retention/retention,snapshot/snapshot,tree/items}.test.ts',
   'test/contract/gossip-fuzz.test.ts',
   'test/scenarios/operator/histories.test.ts',
   'test/sim/{sim,gossip-stalls}.test.ts',
 ];
 
-const longSimulation = {
-  ...simulation,
-  env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' },
-  // Long runs repay the optimizing compiler.
-  execArgv: oneProcess.execArgv.filter((flag) => !flag.startsWith('--max-opt')),
-};
+const longSimulation = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' } };
 
 const onOldestNode = {
   ...realProcesses,
@@ -120,7 +117,7 @@ export default defineConfig({
       project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
-      project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
+      project('e2e', { ...realProcesses, ...sharedWorkers }, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
       project('long-sim', longSimulation, ['test/sim/long/*.test.ts', ...shortenedTests]),
       project('system', realProcesses, [
