@@ -180,7 +180,12 @@ describe('a connection that fails', () => {
   });
 
   it('reports an unknown host', async () => {
-    await expectFailure(['no-such-host.invalid:1'], {
+    await using client = new KvClient(
+      [parseEndpoint('no-such-host.invalid:1')],
+      await readCredentials(filesOf(home)),
+      { failFast: true },
+    );
+    await expect(client.get('k', within(5000))).rejects.toMatchObject({
       code: 'UNAVAILABLE',
       message: 'cannot connect to no-such-host.invalid:1: cannot resolve the host name',
     });
@@ -264,11 +269,6 @@ async function failureOf(endpoints: string[], credentials: Credentials): Promise
   const failure: unknown = await client.get('k', within(5000)).catch((error: unknown) => error);
   if (failure instanceof MokvError) return failure;
   throw new Error('there was no failure', { cause: failure });
-}
-
-async function expectFailure(endpoints: string[], expected: object): Promise<void> {
-  const failure = await failureOf(endpoints, await readCredentials(filesOf(home)));
-  expect(failure).toMatchObject(expected);
 }
 
 function notLeader(address: string): MokvError {

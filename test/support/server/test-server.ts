@@ -285,7 +285,7 @@ export class TestServer {
 
   /** Connects with an optional token. Without `identity`, the client presents no certificate. */
   async connectWith(token?: string, identity?: ClientIdentity): Promise<Client> {
-    const tls = identity ?? { ca: (await this.authority.client('nobody')).ca };
+    const tls = identity ?? { ca: this.authority.certificatePem };
     const client = tokenClient(`127.0.0.1:${this.port}`, tls, token);
     this.#clients.push(client);
     return client;

@@ -7,6 +7,7 @@ import {
   restoreOf,
   resultOf,
 } from '../../../../test/support/kv/past-model.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as text } from '../../../shared/keys/byte-string.ts';
 import type { Command, Write } from '../commands/command.ts';
@@ -147,6 +148,7 @@ describe('after any writes, retained versions', () => {
           store.historyBytes,
         ]);
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 });
