@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 
 async function json(line: string) {
   return JSON.parse((await node.run(`${line} -j`)).stdout);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
 import { type Change, deleteFolder, deleteKey, expireKey, moveKey, setKey } from './changes.ts';
 
-const cluster = commandsForEachTest();
+const cluster = commandsForEachTest({ sharesClient: true });
 
 async function run(line = '') {
   const { exit, stdout, stderr } = await cluster.run(['repl', '-c', line]);
@@ -10,7 +10,8 @@ async function run(line = '') {
 }
 
 async function stored() {
-  const lines = (await run('list --values -o ndjson')).split('\n').filter(Boolean);
+  const { stdout } = await cluster.run('list --values -o ndjson');
+  const lines = stdout.split('\n').filter(Boolean);
   return Object.fromEntries(
     lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]),
   );

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 
 async function atTerminal(line: string): Promise<string> {
   const { stdout } = await node.run(line, { isTerminal: true });

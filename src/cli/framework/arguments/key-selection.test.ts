@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
 import type { CommandRun } from '../../../../test/support/cli/command-run.ts';
 
-const cluster = commandsForEachTest();
+const cluster = commandsForEachTest({ sharesClient: true });
 
 beforeEach(() => cluster.setKeys({ 'a/1': 'x', 'a/2': 'y', 'b/1': 'z', 'c*': 'star', cd: '' }));
 

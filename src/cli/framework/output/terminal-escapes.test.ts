@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 import { clearLine } from './progress.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 const text = 'a\x1b]0;title\x07\x9b2J\u202ez';
 const terminal = { isTerminal: true, showsMessages: true, typed: 'n\n' };
 const decoded = (output: string): string => Buffer.from(output, 'latin1').toString();

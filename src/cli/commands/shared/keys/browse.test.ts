@@ -5,7 +5,7 @@ import { openCommandShell } from '../../../../repl/dashboard-shell.ts';
 import type { CommandShell, LineTerminal } from '../../../../terminal/command-shell.ts';
 import { textOf } from '../../../../terminal/styled-text.ts';
 
-const cluster = commandsForEachTest();
+const cluster = commandsForEachTest({ sharesClient: true });
 let shell: CommandShell;
 
 beforeEach(async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 
 it('rejects a line whose condition would be dropped', async () => {
   await node.kv.set('a', '1');
