@@ -177,7 +177,7 @@ class RangePosition {
     const last = this.#last;
     if (last === undefined) return this.#range;
     if (this.#options.reverse) {
-      return { ...this.#range, end: last.type === 'item' ? last.key : last.prefix };
+      return { ...this.#range, end: nameOf(last) };
     }
     const start = last.type === 'item' ? `${last.key}\0` : `${last.prefix}${lastCharacter}`;
     return { ...this.#range, start };

@@ -29,10 +29,6 @@ export class Administration implements NodeAdministration {
     this.#timer.close();
   }
 
-  get isDrained(): boolean {
-    return this.#parts.readiness.isDrained;
-  }
-
   get logLevel(): string {
     return this.#parts.logger.level;
   }
@@ -89,7 +85,8 @@ export class Administration implements NodeAdministration {
 
   /** Transfers leadership away again if this node was elected while drained. */
   async #enforceDrain(): Promise<void> {
-    if (this.#isTransferring || !this.isDrained || !this.#isLeaderWithPeers()) return;
+    if (this.#isTransferring || !this.#parts.readiness.isDrained || !this.#isLeaderWithPeers())
+      return;
     this.#isTransferring = true;
     // Fails if a transfer is in progress or there is no eligible target. The next poll retries.
     await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);

@@ -35,13 +35,8 @@ const hints: Readonly<Record<string, string>> = {
  * otherwise.
  */
 export async function listenOn(server: Server, options: ListenOptions): Promise<number> {
-  await new Promise<void>((resolve, reject) => {
-    const onError = (error: Error) => reject(listenError(options, error));
-    server.once('error', onError);
-    server.listen(options, () => {
-      server.off('error', onError);
-      resolve();
-    });
+  await once(server.listen(options), 'listening').catch((error: Error) => {
+    throw listenError(options, error);
   });
   const address = server.address();
   return typeof address === 'object' && address !== null ? address.port : options.port;

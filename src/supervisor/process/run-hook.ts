@@ -1,4 +1,5 @@
 import type { Writable } from 'node:stream';
+import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
 import type { Launcher } from './launcher.ts';
@@ -37,12 +38,9 @@ export async function runHook(
     end: signal,
     graceMs: limits.graceMs,
   });
-  let hasTimedOut = false;
-  const timer = setTimeout(() => {
-    hasTimedOut = true;
-    void hook.stop();
-  }, timeoutMs);
-  const code = await hook.exited.finally(() => clearTimeout(timer));
+  const hasTimedOut = (await within(timeoutMs, hook.exited)) === undefined;
+  if (hasTimedOut) void hook.stop();
+  const code = await hook.exited;
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (hasTimedOut)
     throw new MokvError('UNHEALTHY', `${name} timed out after ${formatTtl(timeoutMs)}`);

@@ -2,6 +2,7 @@ import type { CallOptions, ItemRead, Transaction } from '../../client/kv-api.ts'
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { isPermanent } from '../read-items.ts';
 import { isAtRevision } from './plan.ts';
 
 const limits = {
@@ -52,7 +53,7 @@ export async function moveKey(
     const [first] = results;
     if (succeeded) {
       const created = first?.type === 'set' && first.created;
-      return { revision, created, droppedTtl: !keepsTtl && expires(source) };
+      return { revision, created, droppedTtl: !keepsTtl && !isPermanent(source) };
     }
     if (first?.type === 'get') {
       const hint = 'use --overwrite to replace it';
@@ -105,10 +106,6 @@ function buildTransaction(
     success: keepsSource ? [set] : [set, { type: 'delete', key: from }],
     failure: overwrite ? [] : [{ type: 'get', key: to }],
   };
-}
-
-function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
-  return expiresAtMs !== undefined || leaseId !== 0;
 }
 
 function conflictError(key: string, how: string): MokvError {

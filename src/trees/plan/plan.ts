@@ -1,4 +1,4 @@
-import type { Compare, Item, Operation, SetOptions, Transaction } from '../../client/kv-api.ts';
+import type { Compare, Item, Operation, Transaction } from '../../client/kv-api.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 
@@ -16,9 +16,7 @@ export type PlannedChange =
 
 interface PlannedWrite {
   readonly after: Uint8Array;
-  /** If omitted, the key does not expire. */
-  readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
-  /** Absolute expiry time on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
+  /** The expiry time, if any, on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
   readonly localExpiresAtMs?: number | undefined;
 }
 
@@ -106,10 +104,10 @@ function bytesOf(change: PlannedChange): number {
 function toOperation(change: PlannedChange): Operation {
   const { action, key } = change;
   if (action === 'delete') return { type: 'delete', key };
-  const { after: value, expiry, localExpiresAtMs } = change;
+  const { after: value, localExpiresAtMs } = change;
   const ttl =
     localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - Date.now(), 1) };
-  return { type: 'set', key, value, ...expiry, ...ttl };
+  return { type: 'set', key, value, ...ttl };
 }
 
 function sortByKey(changes: PlannedChange[]): PlannedChange[] {

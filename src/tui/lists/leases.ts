@@ -1,4 +1,4 @@
-import type { SessionInfo } from '../../client/kv-api.ts';
+import type { LeaseInfo, SessionInfo } from '../../client/kv-api.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
@@ -15,16 +15,8 @@ export interface Leases {
   readonly hasMoreLocks: boolean;
 }
 
-export interface LeaseRow {
-  readonly id: number;
-  readonly owner: string;
-  readonly ttlMs: number;
-  /** When the lease expires, according to the local clock. */
-  readonly expiresAtMs: number;
-  readonly keysCount: number;
-  /** Empty if the lease's keys were not fetched. */
-  readonly keys: readonly string[];
-}
+/** `expiresAtMs` is on the local clock, and `keys` is empty if the lease's keys were not fetched. */
+export type LeaseRow = Omit<LeaseInfo, 'remainingMs'>;
 
 /** An entry in a lock or election queue. */
 export interface LockRow {

@@ -1,5 +1,5 @@
 import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { consistencyOf } from '../state/staleness.ts';
@@ -81,7 +81,7 @@ export class KeyWatch {
       if (signal.aborted) return 0;
       this.#failures += 1;
       // The watch's revision has been compacted. Retry with a new watch from the current revision.
-      if (isCompacted(error)) return this.#context.intervalMs();
+      if (hasCode(error, 'COMPACTED')) return this.#context.intervalMs();
       return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);
     }
   }
@@ -235,12 +235,8 @@ export class KeyWatch {
   }
 }
 
-function isCompacted(error: unknown): boolean {
-  return error instanceof MokvError && error.code === 'COMPACTED';
-}
-
 function ignoreCompacted(error: unknown): undefined {
-  if (!isCompacted(error)) throw error;
+  if (!hasCode(error, 'COMPACTED')) throw error;
 }
 
 function toKeyVersion(event: WatchEvent): KeyVersion {

@@ -3,7 +3,7 @@ import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
 import type { WatchQuery } from '../lists/changes.ts';
-import type { KeysAnchor } from '../lists/keys.ts';
+import type { KeysQuery } from '../lists/keys.ts';
 import type { Change } from './changes.ts';
 import type { ClusterState, Resource, Resources } from './model.ts';
 
@@ -124,12 +124,7 @@ interface ListState {
   readonly filter: string;
 }
 
-interface KeysUi {
-  readonly prefix: string;
-  readonly layout: 'tree' | 'flat';
-  readonly anchor: KeysAnchor;
-  readonly values: 'hidden' | 'shown';
-}
+type KeysUi = Omit<KeysQuery, 'search' | 'rows'>;
 
 export type Detail = {
   /** The scroll offset in lines. */

@@ -62,12 +62,11 @@ async function notReadyReason(
     await cluster.checkReady(call);
     return undefined;
   } catch (error) {
-    if (call.signal.aborted) throw interruption(error);
+    if (call.signal.aborted)
+      throw new MokvError('CANCELLED', 'interrupted before the cluster was ready', {
+        cause: error,
+      });
     if (error instanceof MokvError) return error.message;
     throw error;
   }
-}
-
-function interruption(cause: unknown): MokvError {
-  return new MokvError('CANCELLED', 'interrupted before the cluster was ready', { cause });
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { CredentialFiles } from '../../../client/connection/credentials.ts';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { suggestBindAddress } from '../../../node/config/advertised-addresses.ts';
@@ -14,7 +15,7 @@ import { formatHostPort, isLoopback } from '../../../shared/net/host-port.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
 import { configVariables, type Environment } from '../../framework/environment.ts';
-import { type RootFiles, rootFilesIn } from '../shared/nodes/root-files.ts';
+import { rootFilesIn } from '../shared/nodes/root-files.ts';
 
 const limits = {
   pollMs: 100,
@@ -50,7 +51,7 @@ type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'k
 export function findRootFiles({
   config: { security },
   values,
-}: LoadedConfig): RootFiles | undefined {
+}: LoadedConfig): CredentialFiles | undefined {
   if (security === undefined) return undefined;
   const cacert = security.serverTls.caFile;
   return [dirname(cacert), values['cert-dir']]

@@ -163,16 +163,11 @@ async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer>
     return await collect(createReadStream(file), signal);
   } catch (error) {
     if (error instanceof MokvError) throw error;
-    throw unreadableFileError(file, error);
+    throw new MokvError('USAGE', toFileError(error, 'read', file).message, {
+      hint: `a value that starts with @ is read from a file; for literal text, use @@${file}`,
+      cause: error,
+    });
   }
-}
-
-function unreadableFileError(file: string, error: unknown): MokvError {
-  const { message } = toFileError(error, 'read', file);
-  return new MokvError('USAGE', message, {
-    hint: `a value that starts with @ is read from a file; for literal text, use @@${file}`,
-    cause: error,
-  });
 }
 
 /** Reads the whole stream. Throws once it is too long to be a valid value, even allowing for Base64 encoding. */

@@ -1,4 +1,5 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer, isIPv4, isIPv6, type Server } from 'node:net';
 import { messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
@@ -233,19 +234,14 @@ function addressOf(server: Server): HostPort {
   return { host: address.address, port: address.port };
 }
 
-function bindUdp(at: HostPort): Promise<Socket> {
+async function bindUdp(at: HostPort): Promise<Socket> {
   const udp = createSocket({
     type: isIPv6(at.host) ? 'udp6' : 'udp4',
     recvBufferSize: limits.receiveBufferBytes,
   });
-  return new Promise((resolve, reject) => {
-    udp.once('error', (cause) => {
-      udp.close();
-      reject(listenError(at, cause));
-    });
-    udp.bind({ address: at.host, port: at.port }, () => {
-      udp.removeAllListeners('error');
-      resolve(udp);
-    });
+  await once(udp.bind({ address: at.host, port: at.port }), 'listening').catch((cause: Error) => {
+    udp.close();
+    throw listenError(at, cause);
   });
+  return udp;
 }

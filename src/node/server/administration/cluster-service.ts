@@ -332,7 +332,6 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
 
 /** Admin operations on a single node, implemented in start/administration.ts. */
 export interface NodeAdministration {
-  readonly isDrained: boolean;
   /**
    * Drains or undrains the node. A drained node reports not ready and transfers leadership away whenever it is elected.
    */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
+import type { SnapshotOrigin } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
@@ -30,12 +31,7 @@ export async function saveSnapshot(
   }
 }
 
-export interface SnapshotSource {
-  readonly nodeId: string;
-  readonly term: number;
-  /** When the snapshot was taken, in Unix milliseconds. */
-  readonly timeMs: number;
-}
+export type SnapshotSource = Pick<SnapshotOrigin, 'nodeId' | 'term' | 'timeMs'>;
 
 /** Yields a view's keys as Cluster.SaveSnapshot parts. Leases and client sessions are not included. */
 export async function* snapshotParts(

@@ -1,5 +1,6 @@
 import protobuf from 'protobufjs';
 import { toLong } from '../../../api/int64.ts';
+import { isPlainObject } from '../../../shared/formats/check-fields.ts';
 import { parseExactJson } from '../../../shared/formats/json.ts';
 import { malformed } from './object-splitter.ts';
 
@@ -55,8 +56,7 @@ function parseList(field: protobuf.Field, json: unknown): unknown[] {
 
 function parseElement({ name, type, resolvedType }: protobuf.Field, json: unknown): unknown {
   if (resolvedType instanceof Type) {
-    const isObject = typeof json === 'object' && json !== null && !Array.isArray(json);
-    if (!isObject) throw malformed(`${name} must be an object`);
+    if (!isPlainObject(json)) throw malformed(`${name} must be an object`);
     return parseFields(resolvedType, json);
   }
   if (resolvedType instanceof Enum) {

@@ -1,6 +1,6 @@
+import type { CredentialFiles } from '../../../../client/connection/credentials.ts';
 import type { ErrorCode } from '../../../../shared/errors.ts';
 import type { HostPort } from '../../../../shared/net/host-port.ts';
-import type { RootFiles } from './root-files.ts';
 
 /** The IPC messages that `serve --attached` sends to its parent process. */
 export type NodeReport =
@@ -19,7 +19,7 @@ export interface StartedNode {
   readonly address: HostPort;
   readonly logFile: string;
   readonly isInsecure: boolean;
-  readonly root: RootFiles | undefined;
+  readonly root: CredentialFiles | undefined;
 }
 
 /** Sent on every change until the node is ready for the first time. */

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-
-export type RootFiles = Readonly<Record<'cacert' | 'cert' | 'key', string>>;
+import type { CredentialFiles } from '../../../../client/connection/credentials.ts';
 
 /** The paths of root's credentials in a certificate directory. */
-export function rootFilesIn(directory: string): RootFiles {
+export function rootFilesIn(directory: string): CredentialFiles {
   return {
     cacert: join(directory, 'ca.pem'),
     cert: join(directory, 'root-client.pem'),

@@ -1,7 +1,7 @@
 import type { Reporter, TreeContext } from '../../../../trees/context.ts';
 import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../../framework/command-context.ts';
-import { formatStderrMessage, printWarning } from '../../../framework/output/output.ts';
+import { noteWriter, printWarning } from '../../../framework/output/output.ts';
 import { createProgress } from '../../../framework/output/progress.ts';
 
 /** Connects the tree engine to the cluster that the flags select, and to stderr. */
@@ -17,7 +17,7 @@ export function withTreeContext<Result>(
 export function reporterOf(run: LocalRun): Reporter {
   return {
     note: (message, hint) => printWarning(run, message, hint),
-    warn: (message, hint) => run.stderr.write(formatStderrMessage(message, hint)),
+    warn: noteWriter(run),
     progress: (total) => createProgress(run, { label: 'applying', unit: 'keys', total }),
   };
 }

@@ -1,5 +1,3 @@
-import { invariant } from '../../../../shared/invariant.ts';
-
 export const limits = {
   /** Minimum protocol version that supports nacks. */
   nackProtocol: 4,
@@ -29,19 +27,8 @@ export const ownVsn = Uint8Array.of(1, 5, 2, 2, 5, 5);
  */
 export function parseVersions(vsn: Uint8Array): Versions | undefined {
   if (vsn.length !== 6) return undefined;
-  const [protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate] = [...vsn];
-  invariant(
-    protocolMin !== undefined && protocolMax !== undefined,
-    'the protocol version array (Vsn) must have six bytes',
-  );
-  invariant(
-    protocol !== undefined && delegate !== undefined,
-    'the protocol version array (Vsn) must have six bytes',
-  );
-  invariant(
-    delegateMin !== undefined && delegateMax !== undefined,
-    'the protocol version array (Vsn) must have six bytes',
-  );
+  const [protocolMin = 0, protocolMax = 0, protocol = 0] = vsn;
+  const [delegateMin = 0, delegateMax = 0, delegate = 0] = vsn.subarray(3);
   if (protocolMin === 0 || protocolMax === 0 || protocolMin > protocolMax) return undefined;
   if (delegateMin > delegateMax) return undefined;
   return { protocolMin, protocolMax, protocol, delegateMin, delegateMax, delegate };
