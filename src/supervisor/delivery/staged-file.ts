@@ -3,22 +3,36 @@ import {
   access,
   chmod,
   type FileHandle,
+  lstat,
   mkdtemp,
   open,
+  readdir,
   readFile,
   rename,
   rm,
+  rmdir,
   stat,
+  unlink,
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../shared/files/small-file.ts';
-import { draftName, removeAbandonedCopies, workspacePrefix } from './abandoned-copies.ts';
 import { copyAttributes } from './file-attributes.ts';
+
+const limits = {
+  /** Age at which a copy counts as abandoned. Another `mokv run` may still be validating a newer one. */
+  abandonedMs: 24 * 60 * 60 * 1000,
+} as const;
+
+/** An output is drafted as `.mokv-XXXXXX/draft`, and then staged as `.mokv-XXXXXX.NAME`. */
+const workspacePrefix = '.mokv-';
+const draftName = 'draft';
+
+const copyPattern = /^\.mokv-[A-Za-z\d]{6}(?:\.(.+))?$/s;
 
 const stickyBit = 0o1000;
 
@@ -152,4 +166,28 @@ export function toWriteError(error: unknown, path: string): MokvError {
     default:
       return failure;
   }
+}
+
+/** Removes the drafts, and the staged copies of the output `outputName`, that killed processes left. Never rejects. */
+async function removeAbandonedCopies(directory: string, outputName: string): Promise<void> {
+  for (const name of await readdir(directory).catch(() => [])) {
+    const match = copyPattern.exec(name);
+    if (match === null) continue;
+    const path = join(directory, name);
+    try {
+      const found = await lstat(path);
+      if (Date.now() - found.mtimeMs < limits.abandonedMs) continue;
+      if (match[1] === outputName) await unlink(path);
+      else if (match[1] === undefined && found.isDirectory()) await removeWorkspace(path);
+    } catch {
+      // The entry is not ours, or another process has removed it.
+    }
+  }
+}
+
+/** Requires a lone draft, because a user's directory such as `.mokv-backup` also matches the pattern. */
+async function removeWorkspace(path: string): Promise<void> {
+  if ((await readdir(path)).join('/') !== draftName) return;
+  await unlink(join(path, draftName));
+  await rmdir(path);
 }

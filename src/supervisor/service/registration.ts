@@ -6,7 +6,6 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { checkWritePermission } from '../keys/write-permission.ts';
 import { StatusReporter } from '../status-reporter.ts';
 import type { RegistrationOptions, SupervisorContext } from '../supervisor-context.ts';
-import type { CheckFailure, HealthCheck } from './health-check.ts';
 
 const limits = {
   checksPerTtl: 3,
@@ -15,6 +14,16 @@ const limits = {
   /** Timeout for revoking the lease, so an unreachable cluster doesn't block shutdown. */
   revokeMs: 2000,
 } as const;
+
+export interface CheckFailure {
+  /** A description that is identical each time the same failure occurs, used to suppress duplicate messages. */
+  readonly summary: string;
+  /** The summary plus the last line of the command's output. */
+  readonly message: string;
+}
+
+/** Resolves with undefined if the service is healthy. */
+export type HealthCheck = (signal: AbortSignal) => Promise<CheckFailure | undefined>;
 
 interface Lease {
   readonly id: number;

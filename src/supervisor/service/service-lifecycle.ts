@@ -1,20 +1,21 @@
+import { Writable } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import { LinkedAbortController, onAbort, race } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
 import { Delivery, type DeliveryChanges } from '../delivery/delivery.ts';
 import type { Launcher } from '../process/launcher.ts';
 import { runHook } from '../process/run-hook.ts';
 import type { Program } from '../process/supervised-program.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
-import { type HealthCheck, runCheck } from './health-check.ts';
-import { Registration } from './registration.ts';
+import { type HealthCheck, Registration } from './registration.ts';
 
 const limits = {
   /** Minimum uptime before the reload signal, which would kill a program that hasn't installed its handler yet. */
   startMs: 1000,
   checkIntervalMs: 500,
+  checkOutputCharsMax: 200,
 } as const;
 
 const credentialKeys = ['token', 'tokenFile', 'access', 'cert', 'key', 'context'] as const;
@@ -153,8 +154,27 @@ export class Service {
     return this.#hasExited || this.#context.signal.aborted;
   }
 
-  readonly #check: HealthCheck = (signal) =>
-    runCheck(this.#launcher, this.#context.options, this.delivery.variables, signal);
+  /** Runs the health check once. Without one, every service counts as healthy. */
+  readonly #check: HealthCheck = async (signal) => {
+    const { check, ttlMs } = this.#context.options;
+    const { variables } = this.delivery;
+    if (check === undefined) return undefined;
+    let printed = '';
+    const output = new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        printed = `${printed}${chunk}`.slice(-limits.checkOutputCharsMax);
+        done();
+      },
+    });
+    try {
+      await runHook(this.#launcher, check, { variables, output, timeoutMs: ttlMs, signal });
+      return undefined;
+    } catch (error) {
+      const summary = messageOf(error);
+      const lastLine = printed.trim().split('\n').at(-1);
+      return { summary, message: lastLine ? `${summary}: ${lastLine}` : summary };
+    }
+  };
 
   #markLoaded(): void {
     this.isReloadDue = false;

@@ -1,13 +1,16 @@
 import { isUtf8 } from 'node:buffer';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { race } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { toFileError } from '../../shared/files/file-error.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
+import { screenText } from '../screen/dashboard.tsx';
 import { showNotice } from '../state/actions.ts';
-import { showsValues } from '../state/selectors.ts';
+import { shownCluster, showsValues } from '../state/selectors.ts';
 import { CommandLine } from './command-line.ts';
-import { copyToClipboard, copyValue, saveFrame } from './copy-and-save.ts';
 import { checkNewName } from './drafts.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
@@ -18,6 +21,8 @@ const limits = {
    */
   notStoppedMs: 300,
   lineBytesMax: 4096,
+  /** Terminals and multiplexers ignore escape sequences longer than this. */
+  escapeBytes: 74_000,
 } as const;
 
 interface EffectContext {
@@ -115,4 +120,56 @@ async function stopProcess(): Promise<void> {
   process.kill(0, 'SIGTSTP');
   await within(limits.notStoppedMs, promise);
   process.off('SIGCONT', resolve);
+}
+
+/** Saves the screen as text and the cluster state as JSON. Returns the text file's path. */
+async function saveFrame({ store, saveDirectory }: ScreenOptions): Promise<string> {
+  const state = store.getState();
+  const moment = new Date();
+  const path = await saveFile(saveDirectory, 'txt', `${screenText(state)}\n`, moment);
+  const facts = { view: state.ui.view, cluster: shownCluster(state) };
+  await saveFile(saveDirectory, 'json', `${JSON.stringify(facts, undefined, 2)}\n`, moment);
+  return path;
+}
+
+/**
+ * Copies text using OSC 52, which also works over SSH. Text that is too long is saved to a file instead. Returns a
+ * message for the user.
+ */
+async function copyToClipboard(
+  { stdout, saveDirectory }: ScreenOptions,
+  text: string,
+  what: string,
+): Promise<string> {
+  const encoded = Buffer.from(text).toString('base64');
+  if (encoded.length > limits.escapeBytes) {
+    return `too long to copy: saved ${what} to ${await saveFile(saveDirectory, 'copy.txt', text)}`;
+  }
+  stdout.write(`\x1b]52;c;${encoded}\x07`);
+  return `copied ${what}`;
+}
+
+/** Copies a key's current value. A binary value is saved to a file, because the clipboard would corrupt it. */
+async function copyValue(options: ScreenOptions, key: string): Promise<string> {
+  const { value } = await options.source.readValue(key);
+  if (isUtf8(value)) return copyToClipboard(options, Buffer.from(value).toString(), 'the value');
+  return `binary value saved to ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
+}
+
+/** Writes a timestamped file that only its owner can read, and returns its path. */
+async function saveFile(
+  directory: string,
+  extension: string,
+  content: string | Uint8Array,
+  moment = new Date(),
+): Promise<string> {
+  const name = moment.toISOString().replace(/[:.]/g, '-');
+  const path = join(directory, `mokv-top-${name}.${extension}`);
+  try {
+    await mkdir(directory, { recursive: true });
+    await writeFile(path, content, { mode: 0o600, flag: 'wx' });
+    return path;
+  } catch (error) {
+    throw toFileError(error, 'write', path);
+  }
 }

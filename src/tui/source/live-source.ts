@@ -1,5 +1,6 @@
 import { race } from '../../shared/async/abort.ts';
-import { parseHostPort } from '../../shared/net/host-port.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { parseEndpoint, parseHostPort } from '../../shared/net/host-port.ts';
 import { parseSearch } from '../lists/keys.ts';
 import { consistencyOf, outageOf } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -10,15 +11,14 @@ import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
 import { pollLeases, pollSessions } from './lease-polls.ts';
-import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
 import { PageCache } from './page-cache.ts';
 import { Polling } from './polling.ts';
 import { followFolder } from './read-keys.ts';
-import type { SourceClient, SourceContext } from './source-context.ts';
+import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 import { UpdateBuffer } from './update-buffer.ts';
 
-const limits = { roleMs: 1000 } as const;
+const limits = { roleMs: 1000, callMs: 2000, logEntries: 20, logLines: 50 } as const;
 
 /**
  * A group of polling loops that start and stop together. `name` identifies their target, such as an address or a key.
@@ -214,4 +214,40 @@ function subscriptionId(wanted: NonNullable<Subscriptions[keyof Subscriptions]>)
   return typeof wanted === 'object' && 'anchor' in wanted
     ? `${parseSearch(wanted.search).in} ${wanted.prefix}`
     : JSON.stringify(wanted);
+}
+
+/**
+ * Fetches the tail of the leader's log.
+ * @returns how many milliseconds to wait before the next request.
+ */
+function pollRaftLog(context: SourceContext, signal: AbortSignal): Promise<number> {
+  return poll(context, 'raft', signal, async () => {
+    const nodeId = context.getState().cluster.latest?.value.leaderId ?? '';
+    const call = { at: addressOf(context, nodeId), ...limitsOf(signal) };
+    const { firstIndex, entries } = await context.client.cluster.raftLog(limits.logEntries, call);
+    context.updates.add({ type: 'raft', value: { nodeId, firstIndex, entries } }, 'soon');
+  });
+}
+
+/**
+ * Requests the details of one node. @returns how many milliseconds to wait before the next request.
+ */
+function pollNodeInfo(context: SourceContext, id: string, signal: AbortSignal): Promise<number> {
+  return poll(context, 'nodeDetail', signal, async () => {
+    const call = { at: addressOf(context, id), ...limitsOf(signal) };
+    const info = await context.client.cluster.nodeInfo(limits.logLines, call);
+    context.updates.add({ type: 'nodeDetail', value: { id, info } }, 'soon');
+  });
+}
+
+function limitsOf(signal: AbortSignal) {
+  return { deadline: Date.now() + limits.callMs, signal };
+}
+
+function addressOf({ getState }: SourceContext, id: string) {
+  const row = getState().cluster.latest?.value.nodes.find((node) => node.id === id);
+  if (row?.addr !== undefined) return parseEndpoint(row.addr);
+  throw id === ''
+    ? new MokvError('NO_LEADER', 'there is no leader')
+    : new MokvError('UNAVAILABLE', `no known address for ${id}`);
 }

@@ -1,6 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { InvalidArgumentError } from 'commander';
+import { readCredentials } from '../../../client/connection/credentials.ts';
+import { KvClient } from '../../../client/kv-client.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { race } from '../../../shared/async/abort.ts';
@@ -9,6 +12,7 @@ import {
   createTemporaryDirectory,
   keepTemporaryDirectory,
 } from '../../../shared/files/temporary-directory.ts';
+import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
@@ -24,7 +28,7 @@ import { replTraits } from '../../framework/traits.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';
 import { rootFilesIn } from '../shared/nodes/root-files.ts';
 import { endpointsOf, formatExports, registerCluster, unregisterCluster } from './connection.ts';
-import { DevNodes } from './dev-nodes.ts';
+import { DevNodes, exitError } from './dev-nodes.ts';
 import {
   configFileOf,
   type DevNode,
@@ -32,9 +36,8 @@ import {
   portsPerNode,
   prepareDevCluster,
 } from './prepare-cluster.ts';
-import { raceNodeExit, waitUntilReady } from './wait-until-ready.ts';
 
-const limits = { nodesMax: 7 } as const;
+const limits = { nodesMax: 7, readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
 
 interface Workspace {
   readonly directory: string;
@@ -244,4 +247,60 @@ async function monitorNodes(
 
 function programOf({ environment }: CommandContext): string {
   return shellWord(environment.program ?? 'mokv');
+}
+
+/** Rejects when a node exits before `work` is done. */
+async function raceNodeExit(processes: DevNodes['processes'], work: Promise<void>): Promise<void> {
+  const failures = [...processes].map(async ([name, child]): Promise<never> => {
+    throw await exitError(name, child);
+  });
+  // Once `work` has finished, later node exits are ignored.
+  await race(work, ...failures);
+}
+
+/** Resolves when every node is a voter and ready. */
+async function waitUntilReady(
+  { signal }: CommandContext,
+  directory: string,
+  nodes: readonly DevNode[],
+): Promise<void> {
+  const credentials = await readCredentials(rootFilesIn(directory));
+  const client = new KvClient(endpointsOf(nodes).map(parseEndpoint), credentials);
+  const deadline = Date.now() + limits.readyMs;
+  try {
+    for (;;) {
+      const call = { deadline: Date.now() + limits.attemptMs, signal };
+      const missing = await notReadyReason(client, nodes.length, call);
+      if (missing === undefined) return;
+      if (Date.now() > deadline) {
+        const waited = `${limits.readyMs / 1000} s`;
+        throw new MokvError('UNHEALTHY', `the cluster was not ready after ${waited}: ${missing}`);
+      }
+      await delay(limits.pollMs, undefined, { signal });
+    }
+  } finally {
+    client.close();
+  }
+}
+
+/** Why the cluster is not ready; undefined when it is. */
+async function notReadyReason(
+  { cluster }: KvClient,
+  count: number,
+  call: { readonly deadline: number; readonly signal: AbortSignal },
+): Promise<string | undefined> {
+  try {
+    const { servers } = await cluster.leaderStatus(call);
+    const voters = servers.filter(({ voter }) => voter).length;
+    if (voters < count) return `${voters} of ${count} nodes are voters`;
+    await cluster.checkReady(call);
+    return undefined;
+  } catch (error) {
+    if (call.signal.aborted)
+      throw new MokvError('CANCELLED', 'interrupted before the cluster was ready', {
+        cause: error,
+      });
+    if (error instanceof MokvError) return error.message;
+    throw error;
+  }
 }

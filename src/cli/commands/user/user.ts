@@ -1,7 +1,14 @@
+import { createInterface } from 'node:readline';
 import type { SubjectChange } from '../../../client/administration/access-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
-import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
+import { readDocument } from '../../framework/arguments/read-input.ts';
+import {
+  type CommandContext,
+  defineCommand,
+  type GroupDeclaration,
+  type Run,
+} from '../../framework/command-context.ts';
 import { printNote } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { issueFlags } from '../shared/users/credential-flags.ts';
@@ -14,7 +21,6 @@ import {
   subjectCommands,
 } from '../shared/users/subject-commands.ts';
 import { readSubjects, subjectRecord, subjectSchema } from '../shared/users/subject-output.ts';
-import { readPassword } from './read-password.ts';
 
 const shared = subjectCommands('user', 'bob');
 
@@ -103,4 +109,42 @@ async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<
   await readSubjects(run, 'user', name);
   const password = run.options.remove ? '' : await readPassword(run, name);
   await changeSubject(run, { name, password });
+}
+
+/** Reads a new password from the terminal with echo disabled, or from stdin if it is piped. */
+async function readPassword(context: CommandContext, user: string): Promise<string> {
+  if (context.clients !== undefined) {
+    throw new MokvError('USAGE', 'cannot hide password input in the REPL', {
+      hint: `run 'mokv user passwd ${user}' outside the REPL`,
+    });
+  }
+  const password = context.stdin.isTTY
+    ? await askTwice(context, user)
+    : (await readDocument(context, '-')).replace(/[\r\n]+$/, '');
+  if (password.includes('\n'))
+    throw new MokvError('USAGE', 'the password must be a single line, but stdin contains several');
+  if (password !== '') return password;
+  throw new MokvError('USAGE', 'the password is empty', {
+    hint: 'use --remove to clear the password',
+  });
+}
+
+async function askTwice({ stdin, stderr, signal }: CommandContext, user: string): Promise<string> {
+  // readline disables terminal echo and, without an output stream, prints nothing itself. Ctrl-C and Ctrl-D close it.
+  const editor = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
+  const lines = editor[Symbol.asyncIterator]();
+  const ask = async (prompt: string): Promise<string> => {
+    stderr.write(prompt);
+    const { done, value } = await lines.next();
+    stderr.write('\n');
+    if (done) throw new MokvError('DECLINED', 'nothing was changed');
+    return value;
+  };
+  try {
+    const password = await ask(`New password for ${user}: `);
+    if (password === '' || password === (await ask('Retype password: '))) return password;
+    throw new MokvError('USAGE', 'the passwords do not match; nothing was changed');
+  } finally {
+    editor.close();
+  }
 }
