@@ -1,21 +1,2 @@
 /** Returns a number in [0, 1). Injected into the deterministic cores so that a seed reproduces a whole run. */
 export type Random = () => number;
-
-/** The sfc32 PRNG. A seed yields the same sequence on every platform. */
-export function seededRandom(seed: number): Random {
-  let a = 0x9e3779b9;
-  let b = 0x243f6a88;
-  let c = seed | 0;
-  let counter = 1;
-  const next = (): number => {
-    const sum = (a + b + counter) | 0;
-    counter = (counter + 1) | 0;
-    a = b ^ (b >>> 9);
-    b = (c + (c << 3)) | 0;
-    c = ((c << 21) | (c >>> 11)) + sum;
-    c |= 0;
-    return (sum >>> 0) / 2 ** 32;
-  };
-  for (let warmUp = 0; warmUp < 12; warmUp += 1) next();
-  return next;
-}

@@ -6,7 +6,7 @@ import { SnapshotReader } from '../../src/node/kv/snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
 import { type ByteString, byteStringOfText } from '../../src/shared/keys/byte-string.ts';
-import { seededRandom } from '../../src/shared/random.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 const keyCount = 1_000_000;
 const value = Buffer.alloc(128, 'v');

@@ -4,10 +4,11 @@
 //   node test/chaos/keys.ts --seconds 120 --seed 1
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { type Random, seededRandom } from '../../src/shared/random.ts';
+import type { Random } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { KeyCluster } from '../support/processes/key-cluster.ts';
 import { KeyLoad, type KeyLoadReport } from '../support/processes/key-load.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 const settings = {
   load: { callersPerClient: 3, timeoutMs: 2000 },

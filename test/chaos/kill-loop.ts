@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type Random, seededRandom } from '../../src/shared/random.ts';
+import type { Random } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 export interface KillLoopResult {
   readonly rounds: number;

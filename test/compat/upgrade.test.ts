@@ -8,7 +8,6 @@ import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
 import { electionTimeouts } from '../../src/shared/cluster/election-timeout.ts';
 import { parseEndpoint } from '../../src/shared/net/host-port.ts';
-import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { KeyLoad } from '../support/processes/key-load.ts';
@@ -27,6 +26,7 @@ import {
   ManagedCluster,
 } from '../support/released/managed-cluster.ts';
 import { createUserState } from '../support/released/user-state.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 /** Number of graceful leader restarts on the old release, used as the baseline for write pauses. */
 const stopsOfLeader = 2;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../src/shared/random.ts';
 import { corpusOf, decodeAll, mutated } from '../fuzz/gossip-target.ts';
 import { scaledRuns } from '../support/run-length.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 const corpus = corpusOf(new URL('vectors/serf-vectors.json', import.meta.url));
 

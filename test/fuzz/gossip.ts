@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { seededRandom } from '../../src/shared/random.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 import { corpusOf, decodeAll, mutated } from './gossip-target.ts';
 
 /**

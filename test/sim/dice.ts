@@ -1,4 +1,5 @@
-import { type Random, seededRandom } from '../../src/shared/random.ts';
+import type { Random } from '../../src/shared/random.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 /** Draws from one stream of random numbers. */
 export class Dice {

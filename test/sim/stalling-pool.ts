@@ -1,5 +1,5 @@
-import { seededRandom } from '../../src/shared/random.ts';
 import { GossipPool, type PoolEvent } from '../support/gossip/gossip-pool.ts';
+import { seededRandom } from '../support/seeded-random.ts';
 
 const limits = {
   size: 5,

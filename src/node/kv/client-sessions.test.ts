@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../shared/random.ts';
 import { ClientSessions, type RequestContext, type SessionsView } from './client-sessions.ts';
 import type { CommandOutcome, LoggedRequest } from './commands/command.ts';
 

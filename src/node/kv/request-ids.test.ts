@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { applyAt, newStore, restoreOf } from '../../../test/support/kv/past-model.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../shared/random.ts';
 import type { CommandOutcome } from './commands/command.ts';
 import type { Store } from './store.ts';
 

@@ -18,9 +18,9 @@ import {
   withSortedKeys,
 } from '../../../test/support/kv/store-model.ts';
 import { scaledRuns } from '../../../test/support/run-length.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../shared/random.ts';
 import { encodeBatch, encodeSingle } from './commands/command-codec.ts';
 import { SnapshotReader } from './snapshot/snapshot-reader.ts';
 import { encodeSnapshot } from './snapshot/snapshot-writer.ts';

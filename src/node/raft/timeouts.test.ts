@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bootstrapWrite, RaftDisk } from '../../../test/support/raft/raft-disk.ts';
-import { seededRandom } from '../../shared/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { Server } from './membership/configuration.ts';
 import { isRequest, type RaftMessage } from './messages.ts';
 import { Raft } from './raft.ts';

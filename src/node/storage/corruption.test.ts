@@ -15,8 +15,8 @@ import {
   snapshotMeta,
   Writer,
 } from '../../../test/support/data-directory.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { seededRandom } from '../../shared/random.ts';
 
 /** Files to corrupt. Each pattern selects the largest matching file in the data directory. */
 const targets = {

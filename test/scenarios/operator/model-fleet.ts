@@ -10,8 +10,8 @@ import {
 import { initNode } from '../../../src/node/start/init-node.ts';
 import { install } from '../../../src/node/start/joining/install.ts';
 import { ignoreMokvError } from '../../../src/shared/errors.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
 import { CapturedLog } from '../../support/captured-log.ts';
+import { seededRandom } from '../../support/seeded-random.ts';
 import { interceptFileChanges } from './crash-points.ts';
 import type { Fleet } from './fleet.ts';
 import { ModelCluster, ModelMachine } from './model-cluster.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import type { RotationCommand } from '../../../src/shared/cluster/rotation-steps.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
+import { seededRandom } from '../../support/seeded-random.ts';
 import type { Advice, Fleet, Machine } from './fleet.ts';
 import { readGossipKeys, readSharedFiles } from './member-files.ts';
 import { Operator } from './operator.ts';

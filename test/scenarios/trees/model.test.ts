@@ -2,8 +2,8 @@
 //   SEED=100 SEEDS=50 npx vitest run --project scenarios trees
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
-import { seededRandom } from '../../../src/shared/random.ts';
 import { nodeForEachTest } from '../../support/cli/command-node.ts';
+import { seededRandom } from '../../support/seeded-random.ts';
 import {
   type Action,
   Actions,

@@ -20,7 +20,7 @@ import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
 import { ChangeFeed, createLocalNode } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
+import { seededRandom } from '../../support/seeded-random.ts';
 import { poolWithLimits } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
 import { noSpools } from '../../support/server/spools.ts';

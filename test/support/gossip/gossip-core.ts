@@ -27,7 +27,7 @@ import type {
   MemberStatus,
   SnapshotRecord,
 } from '../../../src/node/gossip/core/output.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
+import { seededRandom } from '../seeded-random.ts';
 import { lanSettings } from './gossip-pool.ts';
 
 const tickMs = 50;

@@ -14,7 +14,8 @@ import type {
   SnapshotRecord,
 } from '../../../src/node/gossip/core/output.ts';
 import { type GossipSettings, lanProfile } from '../../../src/node/gossip/core/settings.ts';
-import { type Random, seededRandom } from '../../../src/shared/random.ts';
+import type { Random } from '../../../src/shared/random.ts';
+import { seededRandom } from '../seeded-random.ts';
 
 const limits = {
   tickMs: 50,

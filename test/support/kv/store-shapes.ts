@@ -8,8 +8,8 @@ import { Store } from '../../../src/node/kv/store.ts';
 import { computeBudget } from '../../../src/node/runtime/memory/budget.ts';
 import { limitHeapGrowth } from '../../../src/node/runtime/memory/heap-growth.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
 import { until } from '../poll.ts';
+import { seededRandom } from '../seeded-random.ts';
 import { raiseVersion } from './store-model.ts';
 
 /** A data set, defined by the commands to run for each key or lease. */

@@ -13,7 +13,7 @@ import type { TransportSecurity } from '../../../src/node/replica/transport/tran
 import { createAuthority, type Identity, issueIdentity } from '../../../src/pki/authority.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';
-import { seededRandom } from '../../../src/shared/random.ts';
+import { seededRandom } from '../seeded-random.ts';
 
 /** A CA that issues certificates for a test. */
 export async function testPki() {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { seededRandom } from '../../../../test/support/seeded-random.ts';
 import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../../shared/random.ts';
 import { pack } from '../tree/packed-item.ts';
 import { Events, type PackedEvent } from './events.ts';
 import { noHistory, RecentChanges, type RevisionChange } from './history.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
+import { seededRandom } from '../../../../test/support/seeded-random.ts';
 import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../../shared/random.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
 import type { ItemEntry } from './item-range.ts';
 import { leavesOf } from './item-tree.ts';

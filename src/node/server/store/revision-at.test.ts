@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { newStore, restoreOf, resultOf } from '../../../../test/support/kv/past-model.ts';
 import { raiseVersion } from '../../../../test/support/kv/store-model.ts';
+import { seededRandom } from '../../../../test/support/seeded-random.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../../shared/random.ts';
 import type { PastTime } from '../../../shared/time/past-time.ts';
 import { rangeOfPrefix } from '../../kv/key-range.ts';
 import { SnapshotReader } from '../../kv/snapshot/snapshot-reader.ts';

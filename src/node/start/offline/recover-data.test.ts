@@ -9,12 +9,12 @@ import {
   Writer,
 } from '../../../../test/support/data-directory.ts';
 import { setUser, someUser } from '../../../../test/support/kv/subjects.ts';
+import { seededRandom } from '../../../../test/support/seeded-random.ts';
 import {
   clusterVersions,
   encodeClusterIdentity,
 } from '../../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
-import { seededRandom } from '../../../shared/random.ts';
 import { encodeBatch } from '../../kv/commands/command-codec.ts';
 import { type Entry, entryTypes, noBytes } from '../../raft/entry.ts';
 import { type Configuration, encodeConfiguration } from '../../raft/membership/configuration.ts';

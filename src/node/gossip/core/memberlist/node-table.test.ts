@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../../shared/random.ts';
+import { seededRandom } from '../../../../../test/support/seeded-random.ts';
 import { type NodeState, NodeTable } from './node-table.ts';
 
 function node(name: string): NodeState {

@@ -7,7 +7,7 @@ import {
   selfName,
 } from '../../../../../test/support/gossip/gossip-core.ts';
 import { lanSettings } from '../../../../../test/support/gossip/gossip-pool.ts';
-import { seededRandom } from '../../../../shared/random.ts';
+import { seededRandom } from '../../../../../test/support/seeded-random.ts';
 import { initialState } from '../initial-state.ts';
 import type { JoinIntent, LeaveIntent } from '../messages.ts';
 import type { GossipState } from '../state.ts';
