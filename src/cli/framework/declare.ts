@@ -22,7 +22,10 @@ export class DeclaredCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
     this.words = splitWords(this.options, args);
     const { operands, unknown } = super.parseOptions(args);
-    if (this.commands.length > 0 && operands.length > 0) return { operands, unknown };
+    const hasSubcommand = this.commands.length > 0 && operands.length > 0;
+    // The flags belong to the subcommand, so if that is mistyped, they are not the error.
+    this.allowUnknownOption(hasSubcommand);
+    if (hasSubcommand) return { operands, unknown };
     // After an unknown flag, commander would look for -h even among the words after `--`.
     return { operands, unknown: unknown.slice(0, endOfFlags(unknown)) };
   }

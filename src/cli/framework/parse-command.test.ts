@@ -142,3 +142,18 @@ it('keeps the flags before the command when a later value is --', async () => {
   expect(parsed).toMatchObject({ isJson: true, operands: ['k', '-v'] });
   expect(parsed.command?.opts().note).toBe('--');
 });
+
+it.each([
+  ['lock l java -jar x.jar', false],
+  ['run --prefix a/ make -j4', false],
+  ['lock l pytest -qj', false],
+  ['get a -json', false],
+  ['get a -qj', true],
+  ['get a -jar -j', true],
+])('%s asks for JSON errors: %s', async (line, expected) => {
+  expect((await parse(line)).isJson).toBe(expected);
+});
+
+it.each(['-e h:1 member lst', 'member lst -q'])('%s blames the subcommand', async (line) => {
+  expect((await parse(line)).usageError?.message).toBe('unknown command "member lst"');
+});

@@ -36,7 +36,10 @@ export async function parseCommand(
     entry === undefined
       ? { ...splitWords(sharedFlags(), withFlags(rest, leading)), traits: {} }
       : await parseArguments(context, entry, line);
-  const formats = requestedFormats(entry ? parsed : splitWords(sharedFlags(), context.argv));
+  const formats = requestedFormats(
+    entry ? parsed : splitWords(sharedFlags(), context.argv),
+    context.argv,
+  );
   if (formats.length === 0) formats.push(context.environment.output ?? '');
   return {
     ...parsed,
@@ -105,12 +108,14 @@ function toUsageError(error: CommanderError, path: string, hint: string | undefi
 }
 
 /** Includes the shared flags that this command lacks, so that a script that asked for JSON can read that error too. */
-function requestedFormats({ flags, unknown }: Words): string[] {
+function requestedFormats({ flags, unknown }: Words, typed: readonly string[]): string[] {
   const lacking = unknown.length === 0 ? [] : splitWords(sharedFlags(), unknown).flags;
   const all = { flags: [...flags, ...lacking] };
+  // Commander also finds -j at the start of an unknown flag, such as -jar.
+  const isMeant = unknown.length === 0 || typed.includes('-j') || typed.includes('--json');
   return [
     ...valuesOf(all, '--output', '--write-out'),
-    ...(hasFlag(all, '--json') ? ['json'] : []),
+    ...(isMeant && hasFlag(all, '--json') ? ['json'] : []),
     ...(hasFlag(all, '--raw', '--base64', '--hex') ? ['raw'] : []),
   ];
 }
