@@ -6,7 +6,7 @@ import {
   runCommand,
 } from '../../test/support/cli/command-run.ts';
 import { freePorts } from '../../test/support/free-port.ts';
-import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { Environment } from './framework/environment.ts';
@@ -17,7 +17,7 @@ let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -105,7 +105,7 @@ describe('set', () => {
   });
 
   it('reports an unknown outcome if no response arrives', async () => {
-    server.fate = () => 'silence';
+    server.behavior = () => 'hang';
     expect(await mokv('set k v --timeout 200ms')).toEqual({
       exit: 7,
       stdout: '',
@@ -124,8 +124,8 @@ describe('delete', () => {
   });
 
   it('reports partial progress', async () => {
-    server.fate = () =>
-      server.calls.length < 3 ? 'answer' : new MokvError('NO_LEADER', 'no leader');
+    server.behavior = () =>
+      server.calls.length < 3 ? 'respond' : new MokvError('NO_LEADER', 'no leader');
     expect(await mokv('delete a b c d')).toEqual({
       exit: 6,
       stdout: '',
@@ -161,7 +161,7 @@ describe('list', () => {
     server.store.putAll(
       Array.from({ length: 2000 }, (_, index) => [`z${index}`, Buffer.alloc(1000)]),
     );
-    server.fate = () => 'stayOpen';
+    server.behavior = () => 'stayOpen';
     expect((await mokv('list --limit 1')).stdout).toBe('a\n');
     await expect.poll(() => server.calls).toEqual(['list', 'list cancelled']);
   });
@@ -306,7 +306,7 @@ describe('failures', () => {
   });
 
   it('as JSON', async () => {
-    server.fate = () => new MokvError('PERMISSION_DENIED', 'no', { hint: 'ask' });
+    server.behavior = () => new MokvError('PERMISSION_DENIED', 'no', { hint: 'ask' });
     expect(await mokv('set k v -o json')).toEqual({
       exit: 5,
       stdout: '',
@@ -315,7 +315,7 @@ describe('failures', () => {
   });
 
   it('with terminal control sequences escaped', async () => {
-    server.fate = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
+    server.behavior = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
     expect((await mokv('get a')).stderr).toBe('mokv: evil \\x1b[2J\\x0akey\n');
   });
 });
@@ -350,7 +350,7 @@ describe('an interruption', () => {
     ['get a', 'SIGTERM', 143, ''],
     ['set k v', 'SIGINT', 130, 'mokv: interrupted; the write may have been applied'],
   ])('of %s by %s', async (line, signal, exit, message) => {
-    server.fate = () => 'silence';
+    server.behavior = () => 'hang';
     const interruption = new AbortController();
     const running = mokv(line, { signal: interruption.signal });
     await expect.poll(() => server.calls).toHaveLength(1);

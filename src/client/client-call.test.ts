@@ -10,7 +10,7 @@ describe('a failure', () => {
   it.each(['get', 'txn', 'range', 'status'])(
     'from %s has the call site in its stack',
     async (name) => {
-      context.server(0).fate = () => 'silence';
+      context.server(0).behavior = () => 'hang';
       const client = context.client();
       const call = { timeoutMs: 50 };
       const calls = {
@@ -26,7 +26,7 @@ describe('a failure', () => {
   );
 
   it('has the abort reason as its cause', async () => {
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const client = context.client();
     const reason = new Error('the request was closed');
     const abort = new AbortController();
@@ -80,9 +80,9 @@ describe('a call', () => {
   it('waits while the concurrent list limit is reached', async () => {
     const client = context.client();
     let refusals = 3;
-    context.server(0).fate = () => {
+    context.server(0).behavior = () => {
       refusals -= 1;
-      return refusals < 0 ? 'answer' : new MokvError('RESOURCE_EXHAUSTED', '4 lists under way');
+      return refusals < 0 ? 'respond' : new MokvError('RESOURCE_EXHAUSTED', '4 lists under way');
     };
     expect(await client.count({})).toMatchObject({ count: 0 });
     refusals = Number.POSITIVE_INFINITY;

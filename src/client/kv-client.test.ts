@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../test/support/free-port.ts';
-import { FakeServer, makeIdentities } from '../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import { parseEndpoint } from '../shared/net/host-port.ts';
@@ -19,7 +19,7 @@ let b: FakeServer;
 const clients: KvClient[] = [];
 
 beforeAll(async () => {
-  [home, otherHome] = await Promise.all([makeIdentities(), makeIdentities()]);
+  [home, otherHome] = await Promise.all([createIdentities(), createIdentities()]);
 });
 
 beforeEach(async () => {
@@ -63,7 +63,7 @@ describe('KvClient', () => {
   });
 
   it('follows NOT_LEADER to the leader, and starts there the next time', async () => {
-    a.fate = () => notLeader(b.endpoint);
+    a.behavior = () => notLeader(b.endpoint);
     const client = await clientOf([a.endpoint]);
     await client.set('k', Buffer.from('1'), within(5000));
     await client.set('k', Buffer.from('2'), within(5000));
@@ -79,7 +79,7 @@ describe('KvClient', () => {
   });
 
   it('reads from another server when the connection is lost', async () => {
-    a.fate = () => 'silence';
+    a.behavior = () => 'hang';
     b.store.put('k', 'v');
     const client = await clientOf([a.endpoint, b.endpoint]);
     const answer = client.get('k', within(5000));
@@ -89,13 +89,13 @@ describe('KvClient', () => {
   });
 
   it('lists from another server when the first one fails before the first item', async () => {
-    a.fate = () => new MokvError('NO_LEADER', 'no leader');
+    a.behavior = () => new MokvError('NO_LEADER', 'no leader');
     b.store.put('k', 'v');
     expect(await keysOf(await clientOf([a.endpoint, b.endpoint]))).toEqual(['k']);
   });
 
   it('does not send a write again when its connection was lost', async () => {
-    a.fate = () => 'silence';
+    a.behavior = () => 'hang';
     const client = await clientOf([a.endpoint, b.endpoint]);
     const written = client.set('k', Buffer.from('1'), within(5000));
     const outcome = expect(written).rejects.toMatchObject({
@@ -109,7 +109,7 @@ describe('KvClient', () => {
   });
 
   it('fails a write with OUTCOME_UNKNOWN when its deadline passes', async () => {
-    a.fate = () => 'silence';
+    a.behavior = () => 'hang';
     const client = await clientOf([a.endpoint]);
     await expect(client.delete('k', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -121,7 +121,7 @@ describe('KvClient', () => {
   it.each(['NO_LEADER', 'UNAVAILABLE', 'RESOURCE_EXHAUSTED', 'PERMISSION_DENIED'] as const)(
     'passes through %s from a server for a write',
     async (code) => {
-      a.fate = () => new MokvError(code, 'as it is', { hint: 'wait' });
+      a.behavior = () => new MokvError(code, 'as it is', { hint: 'wait' });
       const client = await clientOf([a.endpoint]);
       await expect(client.set('k', Buffer.from('1'), within(300))).rejects.toMatchObject({
         code,
@@ -132,7 +132,7 @@ describe('KvClient', () => {
   );
 
   it('fails a write with OUTCOME_UNKNOWN on an internal server error', async () => {
-    a.fate = () => new MokvError('INTERNAL', 'internal error, see the log');
+    a.behavior = () => new MokvError('INTERNAL', 'internal error, see the log');
     const client = await clientOf([a.endpoint]);
     await expect(client.set('k', Buffer.from('1'), within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -142,7 +142,7 @@ describe('KvClient', () => {
 
   it("cancels the call when a list's reader stops", async () => {
     a.store.putAll(Array.from({ length: 2000 }, (_, index) => [`k${index}`, Buffer.alloc(1000)]));
-    a.fate = () => 'stayOpen';
+    a.behavior = () => 'stayOpen';
     const client = await clientOf([a.endpoint]);
     for await (const { key } of client.list(within(5000))) {
       expect(key).toBe('k0');
@@ -152,7 +152,7 @@ describe('KvClient', () => {
   });
 
   it('can be aborted while connecting and while waiting', async () => {
-    a.fate = () => 'silence';
+    a.behavior = () => 'hang';
     const interruption = new AbortController();
     const call = { deadline: Date.now() + 5000, signal: interruption.signal };
     const client = await clientOf([a.endpoint]);

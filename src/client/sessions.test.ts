@@ -15,10 +15,10 @@ describe('sessions', () => {
   });
 
   it('gives a hint if the leader does not support the method', async () => {
-    context.server(0).fate = (method) =>
+    context.server(0).behavior = (method) =>
       method === 'sessions'
         ? new MokvError('UNIMPLEMENTED', 'the server has no such method')
-        : 'answer';
+        : 'respond';
     await expect(context.client().sessions()).rejects.toMatchObject({
       code: 'UNIMPLEMENTED',
       message: "the leader's version does not support listing sessions",

@@ -54,11 +54,11 @@ describe('a grpc-js channel to mokv:///', () => {
     await client.set('a', '1');
     // Prevent the client from discovering the new leader through the server list.
     for (const server of servers.cluster.servers) {
-      server.fate = (method) => (method === 'getServers' ? 'silence' : 'answer');
+      server.behavior = (method) => (method === 'getServers' ? 'hang' : 'respond');
     }
     servers.cluster.leader = servers.server(2);
     await expect(client.set('a', '2')).rejects.toMatchObject({ code: status.UNAVAILABLE });
-    for (const server of servers.cluster.servers) server.fate = () => 'answer';
+    for (const server of servers.cluster.servers) server.behavior = () => 'respond';
     await client.set('a', '3');
     expect(callsOf('set')).toEqual([2, 0, 1]);
   });
@@ -90,7 +90,7 @@ describe('a grpc-js channel to mokv:///', () => {
 
   it('fails calls from a user without permissions with PERMISSION_DENIED', async () => {
     const denied = new MokvError('PERMISSION_DENIED', 'nobody may do nothing');
-    for (const server of servers.cluster.servers) server.fate = () => denied;
+    for (const server of servers.cluster.servers) server.behavior = () => denied;
     await expect(connect().set('a', '1')).rejects.toMatchObject({
       code: status.PERMISSION_DENIED,
     });

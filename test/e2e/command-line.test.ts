@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { until } from '../support/poll.ts';
 import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
-import { FakeServer, makeIdentities } from '../support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../support/server/fake-server.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 let home: string;
@@ -15,7 +15,7 @@ let server: FakeServer;
 let env: Record<string, string>;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   server = await new FakeServer({ home }).start();
   server.isMoekv = true;
   server.store.putAll(
@@ -87,11 +87,11 @@ it.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
 ] as const)('exits with the conventional code for %s', async (signal, code) => {
-  server.fate = () => 'silence';
+  server.behavior = () => 'hang';
   const calls = server.calls.length;
   const child = spawn(process.execPath, [binary, 'get', 'a'], { env: { ...process.env, ...env } });
   await until('the call to arrive', () => (server.calls.length > calls ? true : undefined));
   child.kill(signal);
   expect(await once(child, 'close')).toEqual([code, null]);
-  server.fate = () => 'answer';
+  server.behavior = () => 'respond';
 });

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { snapshotParts } from '../support/cli/snapshot-parts.ts';
 import { currentProgram, mokv } from '../support/processes/mokv-process.ts';
-import { FakeServer, makeIdentities } from '../support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../support/server/fake-server.ts';
 
 const reportWhenBlocked = `data:text/javascript,setInterval(() => {
   if (process.stdout.writableLength + process.stderr.writableLength > 0) process.send('blocked');
@@ -63,7 +63,7 @@ it.each([
   ['stays', false],
   ['leaves', true],
 ])('one signal stops a command that is blocked mid-output, if the reader %s', async (_, leaves) => {
-  const home = await makeIdentities();
+  const home = await createIdentities();
   const server = await new FakeServer({ home }).start();
   onTestFinished(() => {
     server.stop();

@@ -2,11 +2,11 @@ import { entryTypes, noBytes } from '../../src/node/raft/entry.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../src/node/storage/open-storage.ts';
 import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
-import { diceOf } from './dice.ts';
+import { createRng } from './dice.ts';
 import { Clock } from './machine/clock.ts';
 import { dataDir } from './machine/data-directory.ts';
 import { Scheduler } from './scheduler.ts';
-import { divertNode } from './system/divert-node.ts';
+import { interceptBuiltins } from './system/divert-node.ts';
 import { Directory } from './system/files.ts';
 import { currentSystem, type System } from './system/system.ts';
 
@@ -55,8 +55,8 @@ async function runProcess(root: Directory, syncs: number, work = async (_: Opene
   return hasEnded;
 }
 
-await divertNode();
-const dice = diceOf(1, 'power');
+await interceptBuiltins();
+const rng = createRng(1, 'power');
 let pairs = 0;
 for (let first = 0; !(await runProcess(new Directory(), first, firstRun)); first += 1) {
   for (let second = 0, hasStarted = false; !hasStarted; second += 1, pairs += 1) {
@@ -64,7 +64,7 @@ for (let first = 0; !(await runProcess(new Directory(), first, firstRun)); first
       const root = new Directory();
       await runProcess(root, first, firstRun);
       hasStarted = await runProcess(root, second);
-      root.losePower(dice, () => {});
+      root.losePower(rng, () => {});
       await runProcess(root, Number.POSITIVE_INFINITY);
     }
   }

@@ -2,7 +2,7 @@ import type { Random } from '../../src/shared/random.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 
 /** Draws from one stream of random numbers. */
-export class Dice {
+export class Rng {
   readonly random: Random;
 
   constructor(random: Random) {
@@ -43,11 +43,11 @@ export class Dice {
  * Derives an independent random stream for each concern from one seed. Omitting a fault or message leaves the other
  * streams unchanged, which makes it possible to shrink a failing run.
  */
-export function diceOf(seed: number, concern: string): Dice {
+export function createRng(seed: number, concern: string): Rng {
   let hash = 0x811c9dc5 ^ (seed | 0);
   hash = Math.imul(hash ^ Math.floor(seed / 2 ** 32), 0x01000193);
   for (let position = 0; position < concern.length; position += 1) {
     hash = Math.imul(hash ^ concern.charCodeAt(position), 0x01000193);
   }
-  return new Dice(seededRandom(Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)));
+  return new Rng(seededRandom(Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)));
 }

@@ -4,7 +4,7 @@ import {
   withLogBytes,
 } from '../../src/node/raft/settings.ts';
 import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
-import { type Dice, diceOf } from './dice.ts';
+import { createRng, type Rng } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import {
   type FaultClassName,
@@ -70,38 +70,41 @@ interface SessionProfile {
 }
 
 export function profileOf(seed: number, minutes: number): Profile {
-  const dice = diceOf(seed, 'profile');
-  const tickMs = dice.magnitude(15, 50);
-  const latencyMeanMs = dice.chance(0.3) ? dice.magnitude(1, 30) : 0.5;
-  const singleCommands = dice.chance(0.15);
-  const preVote = diceOf(seed, 'preVote').chance(0.9);
-  const sessions = sessionsOf(diceOf(seed, 'sessions'), singleCommands);
+  const rng = createRng(seed, 'profile');
+  const tickMs = rng.magnitude(15, 50);
+  const latencyMeanMs = rng.chance(0.3) ? rng.magnitude(1, 30) : 0.5;
+  const singleCommands = rng.chance(0.15);
+  const preVote = createRng(seed, 'preVote').chance(0.9);
+  const sessions = sessionsOf(createRng(seed, 'sessions'), singleCommands);
   const profile: Profile = {
     seed,
-    voters: dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
-    nonvoters: dice.chance(0.2) ? 1 : 0,
-    bootstrapAll: dice.chance(0.5),
+    voters: rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
+    nonvoters: rng.chance(0.2) ? 1 : 0,
+    bootstrapAll: rng.chance(0.5),
     settings: withLogBytes(
-      { ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }), preVote },
-      diceOf(seed, 'log').pick([100_000, 1e9, 1e9]),
+      { ...settingsOf(rng, { tickMs, latencyMeanMs, singleCommands }), preVote },
+      createRng(seed, 'log').pick([100_000, 1e9, 1e9]),
     ),
-    holdsOneStore: diceOf(seed, 'memory').chance(0.5),
-    snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
-    pinnedBytesMax: diceOf(seed, 'pinned').pick([500, 5000, 1e9, 1e9, 1e9]),
+    holdsOneStore: createRng(seed, 'memory').chance(0.5),
+    snapshotEntriesMax: Math.round(rng.magnitude(snapshotEntriesMin(sessions), 500)),
+    pinnedBytesMax: createRng(seed, 'pinned').pick([500, 5000, 1e9, 1e9, 1e9]),
     tickMs,
     latencyMeanMs,
-    syncMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
-    segmentBytes: Math.round(diceOf(seed, 'segments').magnitude(1000, 100_000)),
+    syncMeanMs: rng.chance(0.3) ? rng.magnitude(1, 80) : 0.4,
+    segmentBytes: Math.round(createRng(seed, 'segments').magnitude(1000, 100_000)),
     singleCommands,
-    clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
-    workload: workloadOf(diceOf(seed, 'workload profile')),
+    clusterVersion: createRng(seed, 'versions').pick([
+      clusterVersions.first,
+      clusterVersions.current,
+    ]),
+    workload: workloadOf(createRng(seed, 'workload profile')),
     sessions,
-    intensity: swarmOf(diceOf(seed, 'swarm')),
+    intensity: swarmOf(createRng(seed, 'swarm')),
     safetyMs: minutes * 60_000,
     // Trials need pre-vote, as in production. Without it, a fast candidate never waits for a voter with a slow disk.
     trials: preVote ? Math.ceil(minutes * 8) : 0,
   };
-  const usesEarlySnapshots = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
+  const usesEarlySnapshots = sessions.watchers > 0 && createRng(seed, 'snapshots').chance(0.3);
   return usesEarlySnapshots ? withEarlySnapshots(profile) : profile;
 }
 
@@ -138,23 +141,23 @@ export function scheduleOf(profile: Profile): readonly ScheduledFault[] {
 /** Generates one to three faults for a trial, staggered so that they can interrupt recovery from the previous one. */
 function trialOf(trial: number, { seed, settings }: Profile): readonly ScheduledFault[] {
   const faultClass = `trial ${trial}`;
-  const dice = diceOf(seed, faultClass);
-  return Array.from({ length: dice.pick([1, 1, 2, 2, 3]) }, (_, position) => {
-    const timeMs = position * dice.magnitude(0.01, 4) * settings.electionTimeoutMs;
-    return { id: 0, faultClass, trial, timeMs, fault: persistentFault(dice) };
+  const rng = createRng(seed, faultClass);
+  return Array.from({ length: rng.pick([1, 1, 2, 2, 3]) }, (_, position) => {
+    const timeMs = position * rng.magnitude(0.01, 4) * settings.electionTimeoutMs;
+    return { id: 0, faultClass, trial, timeMs, fault: persistentFault(rng) };
   });
 }
 
 function faultsOf(faultClass: FaultClassName, profile: Profile): readonly ScheduledFault[] {
   const intensity = profile.intensity.get(faultClass) ?? 0;
   if (intensity === 0) return [];
-  const dice = diceOf(profile.seed, `faults: ${faultClass}`);
+  const rng = createRng(profile.seed, `faults: ${faultClass}`);
   const { everyMs, draw } = faultClasses[faultClass];
   const faults: ScheduledFault[] = [];
-  let timeMs = dice.exponential(everyMs / intensity);
+  let timeMs = rng.exponential(everyMs / intensity);
   while (timeMs < profile.safetyMs) {
-    faults.push({ id: 0, faultClass, timeMs, fault: draw(dice) });
-    timeMs += dice.exponential(everyMs / intensity);
+    faults.push({ id: 0, faultClass, timeMs, fault: draw(rng) });
+    timeMs += rng.exponential(everyMs / intensity);
   }
   return faults;
 }
@@ -164,7 +167,7 @@ function faultsOf(faultClass: FaultClassName, profile: Profile): readonly Schedu
  * responses on a healthy network, and a lagging follower can catch up.
  */
 function settingsOf(
-  dice: Dice,
+  rng: Rng,
   {
     tickMs,
     latencyMeanMs,
@@ -172,44 +175,44 @@ function settingsOf(
   }: Pick<Profile, 'tickMs' | 'latencyMeanMs' | 'singleCommands'>,
 ): Omit<RaftSettings, 'preVote'> {
   const leaseMsMin = 3 * tickMs + 12 * latencyMeanMs;
-  const electionTimeoutMs = Math.round(Math.max(dice.magnitude(150, 1000), leaseMsMin));
+  const electionTimeoutMs = Math.round(Math.max(rng.magnitude(150, 1000), leaseMsMin));
   return {
     ...defaultRaftSettings,
     electionTimeoutMs,
-    heartbeatIntervalMs: Math.round(electionTimeoutMs / dice.pick([5, 10])),
-    leaderLeaseTimeoutMs: Math.round(Math.max(electionTimeoutMs / dice.pick([1, 2]), leaseMsMin)),
-    rpcTimeoutMs: Math.round(electionTimeoutMs * dice.pick([1, 2, 4])),
-    appendEntriesMax: dice.pick(singleCommands ? [16, 64] : [2, 3, 5, 16, 64]),
-    appendBytesMax: dice.pick([4000, 16_000, 1024 * 1024]),
-    inflightMax: dice.pick([1, 2, 2, 4]),
-    trailingEntries: dice.pick([0, 1, 10, 50, 200]),
-    uncommittedBytesMax: dice.pick([2000, 64 * 1024 * 1024]),
+    heartbeatIntervalMs: Math.round(electionTimeoutMs / rng.pick([5, 10])),
+    leaderLeaseTimeoutMs: Math.round(Math.max(electionTimeoutMs / rng.pick([1, 2]), leaseMsMin)),
+    rpcTimeoutMs: Math.round(electionTimeoutMs * rng.pick([1, 2, 4])),
+    appendEntriesMax: rng.pick(singleCommands ? [16, 64] : [2, 3, 5, 16, 64]),
+    appendBytesMax: rng.pick([4000, 16_000, 1024 * 1024]),
+    inflightMax: rng.pick([1, 2, 2, 4]),
+    trailingEntries: rng.pick([0, 1, 10, 50, 200]),
+    uncommittedBytesMax: rng.pick([2000, 64 * 1024 * 1024]),
   };
 }
 
-function workloadOf(dice: Dice): WorkloadProfile {
+function workloadOf(rng: Rng): WorkloadProfile {
   return {
-    clients: dice.integer(2, 10),
-    keys: dice.integer(1, 12),
-    thinkMeanMs: dice.magnitude(10, 500),
-    timeoutMs: dice.magnitude(200, 3000),
-    reads: dice.between(0.2, 0.7),
-    deletes: dice.chance(0.7) ? 0.1 : 0,
+    clients: rng.integer(2, 10),
+    keys: rng.integer(1, 12),
+    thinkMeanMs: rng.magnitude(10, 500),
+    timeoutMs: rng.magnitude(200, 3000),
+    reads: rng.between(0.2, 0.7),
+    deletes: rng.chance(0.7) ? 0.1 : 0,
     // Some values exceed the append size limit, so each is replicated in its own request.
-    valueBytesMax: dice.chance(0.1) ? dice.pick([2000, 6000, 20_000]) : 60,
+    valueBytesMax: rng.chance(0.1) ? rng.pick([2000, 6000, 20_000]) : 60,
   };
 }
 
 /** Picks the specialized clients. Some are disabled with mökv nodes, which support neither request IDs nor TTLs. */
-function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
-  const retrying = dice.chance(0.4) ? dice.integer(1, 2) : 0;
-  const expiring = dice.chance(0.4);
-  const staleReaders = dice.chance(0.3) ? dice.integer(1, 2) : 0;
-  const drawn = dice.chance(0.35) ? dice.integer(2, 6) : 0;
-  const bulk = dice.chance(0.12) ? 1 : 0;
+function sessionsOf(rng: Rng, singleCommands: boolean): SessionProfile {
+  const retrying = rng.chance(0.4) ? rng.integer(1, 2) : 0;
+  const expiring = rng.chance(0.4);
+  const staleReaders = rng.chance(0.3) ? rng.integer(1, 2) : 0;
+  const drawn = rng.chance(0.35) ? rng.integer(2, 6) : 0;
+  const bulk = rng.chance(0.12) ? 1 : 0;
   // Always pair a bulk client with watchers, since nothing else produces large revisions.
   const watchers = Math.max(drawn, 3 * bulk);
-  const history = watchers > 0 && dice.chance(0.5) ? 1 : 0;
+  const history = watchers > 0 && rng.chance(0.5) ? 1 : 0;
   const sessions = { retrying, expiring, staleReaders, watchers, bulk, history };
   return singleCommands ? { ...sessions, retrying: 0, bulk: 0, history: 0 } : sessions;
 }
@@ -217,12 +220,12 @@ function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
 /**
  * Swarm testing: enabling every fault at once can mask bugs, so most seeds enable only a few kinds, at varying rates.
  */
-function swarmOf(dice: Dice): ReadonlyMap<FaultClassName, number> {
-  const share = dice.pick([0, 0.1, 0.2, 0.3, 0.5]);
+function swarmOf(rng: Rng): ReadonlyMap<FaultClassName, number> {
+  const share = rng.pick([0, 0.1, 0.2, 0.3, 0.5]);
   const intensity = new Map<FaultClassName, number>();
   for (const name of faultClassNames) {
-    const isOn = dice.chance(share);
-    const rate = dice.magnitude(0.2, 2);
+    const isOn = rng.chance(share);
+    const rate = rng.magnitude(0.2, 2);
     if (isOn) intensity.set(name, rate);
   }
   return intensity;

@@ -12,7 +12,7 @@ import { Client, type ClientOptions } from './clients/client.ts';
 import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
-import { diceOf } from './dice.ts';
+import { createRng } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { Operator } from './faults/operator.ts';
@@ -24,7 +24,7 @@ import { KnownAddresses } from './network/known-addresses.ts';
 import { Network } from './network/network.ts';
 import { type Profile, scheduleOf } from './profile.ts';
 import { Scheduler } from './scheduler.ts';
-import { divertNode } from './system/divert-node.ts';
+import { interceptBuiltins } from './system/divert-node.ts';
 import { Trace } from './trace.ts';
 import { runTrial, settle } from './trial.ts';
 import type { World } from './world.ts';
@@ -70,7 +70,7 @@ export async function run(
   profile: Profile,
   faults: readonly ScheduledFault[] = scheduleOf(profile),
 ): Promise<RunResult> {
-  await divertNode();
+  await interceptBuiltins();
   const simulation = new Simulation(profile);
   let violation: Failure | undefined;
   try {
@@ -109,10 +109,10 @@ class Simulation {
     const { seed } = profile;
     const watch = new ClusterObserver(() => this.#world);
     const machines = this.#machines;
-    const dice = {
-      net: diceOf(seed, 'net'),
-      disk: diceOf(seed, 'disk'),
-      process: diceOf(seed, 'process'),
+    const rng = {
+      net: createRng(seed, 'net'),
+      disk: createRng(seed, 'disk'),
+      process: createRng(seed, 'process'),
     };
     const network = new Network(() => this.#world);
     const outsiders = new Outsiders(() => this.#world);
@@ -123,11 +123,11 @@ class Simulation {
       scheduler: this.#scheduler,
       trace: this.#trace,
       marks: this.#marks,
-      dice,
+      rng,
       network,
       watch,
       machines,
-      knownAddresses: new KnownAddresses(diceOf(seed, 'places'), () => this.#scheduler.now),
+      knownAddresses: new KnownAddresses(createRng(seed, 'places'), () => this.#scheduler.now),
       newAddress: () => {
         this.#addresses += 1;
         return `10.2.${this.#addresses >> 8}.${this.#addresses & 255}:8400`;
@@ -140,7 +140,7 @@ class Simulation {
     this.#operator = new Operator({
       world,
       watch,
-      dice: diceOf(seed, 'operator'),
+      rng: createRng(seed, 'operator'),
       machines,
       newMachine: () => this.#newServer(),
     });
@@ -191,8 +191,8 @@ class Simulation {
 
   /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */
   async runTrials(faults: readonly ScheduledFault[]): Promise<void> {
-    const dice = diceOf(this.#profile.seed, 'trials');
-    const parts = { world: this.#world, watch: this.#watch, machines: this.#machines, dice };
+    const rng = createRng(this.#profile.seed, 'trials');
+    const parts = { world: this.#world, watch: this.#watch, machines: this.#machines, rng };
     for (const [trial, trialFaults] of Map.groupBy(faults, (fault) => fault.trial)) {
       if (trial === undefined) continue;
       const leader = await settle(parts);
@@ -271,7 +271,7 @@ class Simulation {
     for (const { timeMs, fault, id, trial } of faults) {
       this.#scheduler.after(timeMs, () => {
         this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
-        this.#watch.lags.faultStruck(trial !== undefined);
+        this.#watch.lags.faultInjected(trial !== undefined);
         this.#nemesis.inject(fault);
       });
     }
@@ -328,7 +328,7 @@ class Simulation {
   #clientsOf(kind: string, count: number): readonly ClientOptions[] {
     return Array.from({ length: count }, (_, number) => ({
       number,
-      dice: diceOf(this.#profile.seed, `${kind} ${number}`),
+      rng: createRng(this.#profile.seed, `${kind} ${number}`),
       history: this.#history,
       world: this.#world,
       watch: this.#watch,
@@ -359,7 +359,7 @@ class Simulation {
     const { committedLog } = this.#watch;
     for (const { id } of committedLog.latestConfiguration?.servers ?? []) {
       const machine = this.#machines.find((one) => one.id === id);
-      if (machine === undefined || machine.condition === 'damaged') continue;
+      if (machine === undefined || machine.condition === 'corrupted') continue;
       const store = machine.process?.replica.store;
       if (store?.appliedIndex !== committedLog.lastIndex) {
         throw new Violation(

@@ -53,13 +53,13 @@ export class Scheduler {
   }
 
   /** Signals that the current event created or settled a promise, so microtasks must drain before the next event. */
-  expectReactions(): void {
+  expectMicrotasks(): void {
     this.#expectsReactions = true;
   }
 
   /** Fails the run if `work` rejects, just as if an event had thrown. */
   follow(work: Promise<unknown>): void {
-    this.expectReactions();
+    this.expectMicrotasks();
     work.catch((error: unknown) => {
       this.#failure ??= { error };
     });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../support/run-length.ts';
-import { diceOf } from './dice.ts';
+import { createRng } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
 import { blockedLinks } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
@@ -31,9 +31,9 @@ describe('the simulator', () => {
   it('has at least 45 kinds of faults', () => {
     const kinds = new Set<string>();
     for (const name of faultClassNames) {
-      const dice = diceOf(1, name);
+      const rng = createRng(1, name);
       for (let count = 0; count < 60; count += 1) {
-        kinds.add(kindOf({ ...faultClasses[name].draw(dice) }));
+        kinds.add(kindOf({ ...faultClasses[name].draw(rng) }));
       }
     }
     expect(kinds.size).toBeGreaterThanOrEqual(45);
@@ -50,8 +50,8 @@ describe('Scheduler', () => {
   it('runs events in time order, breaking ties by insertion order', async () => {
     const scheduler = new Scheduler();
     const order: string[] = [];
-    const dice = diceOf(1, 'scheduler');
-    const times = Array.from({ length: 500 }, () => dice.integer(0, 50));
+    const rng = createRng(1, 'scheduler');
+    const times = Array.from({ length: 500 }, () => rng.integer(0, 50));
     times.forEach((time, position) => {
       scheduler.after(time, () =>
         order.push(`${String(time).padStart(2)} ${String(position).padStart(3)}`),

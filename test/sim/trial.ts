@@ -3,7 +3,7 @@ import type { ClusterObserver } from './checkers/cluster-observer.ts';
 import { Liveness, type Situation } from './checkers/liveness.ts';
 import { Violation } from './checkers/violation.ts';
 import { LivenessWriter } from './clients/liveness-writer.ts';
-import type { Dice } from './dice.ts';
+import type { Rng } from './dice.ts';
 import type { Machine } from './machine/machine.ts';
 import type { RunningProcess, World } from './world.ts';
 
@@ -19,7 +19,7 @@ export interface TrialOptions {
   readonly world: World;
   readonly watch: ClusterObserver;
   readonly machines: readonly Machine[];
-  readonly dice: Dice;
+  readonly rng: Rng;
 }
 
 /**
@@ -48,7 +48,7 @@ export async function settle(options: TrialOptions): Promise<RunningProcess> {
 function areCaughtUp(leader: RunningProcess, { machines }: TrialOptions): boolean {
   const { lastIndex, peers, configuration } = leader.replica.status();
   return machines.every(({ id, condition, process }) => {
-    if (condition === 'damaged' || serverOf(configuration, id) === undefined) return true;
+    if (condition === 'corrupted' || serverOf(configuration, id) === undefined) return true;
     const isMatched = peers.every((peer) => peer.id !== id || peer.matchIndex === lastIndex);
     return isMatched && process?.replica.summary.appliedIndex === lastIndex;
   });
@@ -56,12 +56,12 @@ function areCaughtUp(leader: RunningProcess, { machines }: TrialOptions): boolea
 
 /** Writes to a cluster under persistent faults and checks `Liveness`. `leader` was the leader before the faults. */
 export async function runTrial(options: TrialOptions, leader: RunningProcess): Promise<void> {
-  const { world, watch, dice } = options;
+  const { world, watch, rng } = options;
   const { scheduler, profile, marks } = world;
   const { electionTimeoutMs, uncommittedBytesMax } = profile.settings;
   const liveness = new Liveness(situationOf(options, leader), profile);
   // With a low limit on uncommitted bytes, the leader would legitimately reject a second writer.
-  const count = uncommittedBytesMax < 100_000 ? 1 : dice.integer(1, 3);
+  const count = uncommittedBytesMax < 100_000 ? 1 : rng.integer(1, 3);
   const writers = Array.from({ length: count }, () => new LivenessWriter(options));
   const endMs = scheduler.now + limits.electionTimeouts * electionTimeoutMs;
   const needsMoreWrites = ({ successes }: LivenessWriter) =>
@@ -75,7 +75,7 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
   }
   for (const writer of writers) writer.stop();
   if (!liveness.canCommit) marks.hit('trialWithoutMajority');
-  else if (liveness.isLeaderSpared) marks.hit('trialSparedLeader');
+  else if (liveness.isLeaderUnaffected) marks.hit('trialSparedLeader');
   else if (liveness.areEquallySlow) marks.hit('trialOfEquallySlowDisks');
   else if (watch.leaderOf() !== leader) marks.hit('trialReplacedLeader');
 }

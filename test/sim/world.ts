@@ -12,7 +12,7 @@ import type { Watch, WatchEncoder } from '../../src/node/server/watch/watch.ts';
 import type { WatchHub } from '../../src/node/server/watch/watch-hub.ts';
 import type { ChangeFeed } from '../../src/node/start/local-node.ts';
 import type { LogView } from './checkers/log-view.ts';
-import type { Dice } from './dice.ts';
+import type { Rng } from './dice.ts';
 import type { CrashPoint, DiskFailure } from './faults/fault.ts';
 import type { Clock } from './machine/clock.ts';
 import type { Marks } from './marks.ts';
@@ -29,7 +29,7 @@ export interface World {
   readonly scheduler: Scheduler;
   readonly trace: Trace;
   readonly marks: Marks;
-  readonly dice: { readonly net: Dice; readonly disk: Dice; readonly process: Dice };
+  readonly rng: { readonly net: Rng; readonly disk: Rng; readonly process: Rng };
   readonly network: SimNetwork;
   readonly watch: Observer;
   /** All machines, including the removed ones. */
@@ -46,7 +46,7 @@ export interface World {
  * any --retire--> retired --start--> up (a removed server that comes back)
  * ```
  */
-export type Condition = 'down' | 'up' | 'damaged' | 'retired' | 'displaced';
+export type Condition = 'down' | 'up' | 'corrupted' | 'retired' | 'displaced';
 
 /** Active disk faults. Times are virtual. */
 export interface DiskFaults {
@@ -143,15 +143,15 @@ export interface Connection {
   /** The process that serves the connection. Undefined until the first bytes arrive. */
   readonly process: RunningProcess | undefined;
   reset(): void;
-  endSilence(): void;
+  resetIfStalled(): void;
   /** Drops responses from now on. In-flight requests are still delivered. */
-  dialerGone(): void;
+  closeDialer(): void;
 }
 
 /** Receives every simulation event and throws a Violation if an invariant is broken. */
 export interface Observer {
   started(machine: SimMachine, found: RecoveredState): void;
-  refusedToStart(machine: SimMachine, error: Error): void;
+  failedToStart(machine: SimMachine, error: Error): void;
   /** Called when the machine's disk is wiped. Returns a function to call if that disk is put back after another wipe. */
   wiped(machine: SimMachine): () => void;
   /** Called when a node stops because its data directory was replaced. */
@@ -166,7 +166,7 @@ export interface Observer {
   outputTaken(process: RunningProcess, output: Output): void;
   /** Called before the Raft core handles a message. */
   stepped(process: RunningProcess, message: RaftMessage): void;
-  readAsked(process: RunningProcess, id: number): void;
+  readRequested(process: RunningProcess, id: number): void;
   writeStarted(process: RunningProcess, write: Write): void;
   writeDurable(machine: SimMachine, write: Omit<Write, 'sequence'>): void;
   snapshotWritten(process: RunningProcess, meta: SnapshotMeta, store: Store): void;

@@ -26,7 +26,7 @@ describe('a folder in place of a key', () => {
   });
 
   it('does not print OK on a terminal or open an editor', async () => {
-    const terminal = { stdin: 'terminal', isTerminal: true, showsMessages: true } as const;
+    const terminal = { stdin: 'terminal', isTerminal: true, isStderrTty: true } as const;
     const stderr = expect.stringContaining('is a folder');
     expect(await node.run('delete cfg/api', terminal)).toEqual({ exit: 0, stdout: '', stderr });
     expect(await node.run('edit cfg/api/', terminal)).toEqual({ exit: 2, stdout: '', stderr });

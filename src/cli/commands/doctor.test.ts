@@ -10,7 +10,7 @@ import {
   onTestFinished,
 } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 
 stallProofClockForFile();
@@ -26,7 +26,7 @@ const n1 = {
 };
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -75,7 +75,7 @@ describe('doctor', () => {
   });
 
   it('distinguishes a member with an untrusted certificate from one that is down', async () => {
-    const otherHome = await makeIdentities();
+    const otherHome = await createIdentities();
     const foreign = await new FakeServer({ home: otherHome }).start();
     onTestFinished(async () => {
       foreign.stop();

@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
@@ -14,7 +14,7 @@ let first: FakeServer;
 let second: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -88,7 +88,7 @@ describe('events', () => {
   });
 
   it('report unreachable nodes, and fail if no node responds', async () => {
-    second.fate = () => new MokvError('UNAVAILABLE', 'it is gone');
+    second.behavior = () => new MokvError('UNAVAILABLE', 'it is gone');
     const { exit, stdout, stderr } = await mokv('events');
     expect({ exit, lines: stdout.split('\n').length, stderr }).toEqual({
       exit: 0,
@@ -124,7 +124,7 @@ describe('events', () => {
     await expect
       .poll(() => second.calls.filter((call) => call === 'events').length)
       .toBeGreaterThan(1);
-    second.fate = () => new MokvError('PERMISSION_DENIED', 'the permission was withdrawn');
+    second.behavior = () => new MokvError('PERMISSION_DENIED', 'the permission was withdrawn');
     expect((await running).stderr).toContain('the permission was withdrawn');
     expect(getEventListeners(signal, 'abort')).toEqual([]);
   });

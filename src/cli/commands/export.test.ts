@@ -39,9 +39,9 @@ describe('mokv export from a mökv server', () => {
   });
 
   it('fails if a value changes during the export', async () => {
-    server.fate = (method) => {
+    server.behavior = (method) => {
       if (method === 'list') server.store.put('a', '3');
-      return 'answer';
+      return 'respond';
     };
     const stderr = expect.stringContaining('keys changed');
     expect(await exportOf('a\nb')).toMatchObject({ exit: 4, stderr });

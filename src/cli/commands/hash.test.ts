@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 
@@ -12,7 +12,7 @@ let first: FakeServer;
 let second: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -57,7 +57,7 @@ describe('hash', () => {
     const { exit, stdout, stderr } = await mokv('hash --all -j');
     expect({ exit, equal: JSON.parse(stdout).equal }).toEqual({ exit: 8, equal: false });
     expect(stderr).toContain('the nodes have diverged: their hashes differ at index 8');
-    second.fate = () => new MokvError('DEADLINE_EXCEEDED', 'index 8 is not applied yet');
+    second.behavior = () => new MokvError('DEADLINE_EXCEEDED', 'index 8 is not applied yet');
     expect(await mokv('hash --all')).toMatchObject({
       exit: 8,
       stdout: 'n1\t8\t5\taa\t-\n',

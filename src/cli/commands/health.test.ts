@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { listenOn } from '../../shared/net/listen.ts';
@@ -14,7 +14,7 @@ let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -99,7 +99,7 @@ it('--all checks every node, including unreachable ones', async () => {
 });
 
 it('does not report a denied request as unhealthy', async () => {
-  server.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
+  server.behavior = () => new MokvError('PERMISSION_DENIED', 'you may not');
   expect(await mokv('health')).toEqual({ exit: 5, stdout: '', stderr: 'mokv: you may not\n' });
 });
 

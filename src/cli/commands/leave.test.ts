@@ -5,14 +5,14 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -39,8 +39,8 @@ describe('leave', () => {
   });
 
   it('does not leave if the leader rejects the removal', async () => {
-    server.fate = (method) =>
-      method === 'removeMember' ? new MokvError('CONDITION_FAILED', 'no quorum') : 'answer';
+    server.behavior = (method) =>
+      method === 'removeMember' ? new MokvError('CONDITION_FAILED', 'no quorum') : 'respond';
     expect(await mokv('leave -y')).toEqual({ exit: 4, stdout: '', stderr: 'mokv: no quorum\n' });
     expect(server.calls).toEqual(['status', 'removeMember']);
   });

@@ -45,7 +45,7 @@ it('points out a flag that was probably meant for the program', async () => {
 
 it('does not report a holder if --wait expires because the cluster is unreachable', async () => {
   const noLeader = new MokvError('NO_LEADER', 'no leader is known');
-  cluster.server.fate = () => (cluster.calls.includes('grantLease') ? noLeader : 'answer');
+  cluster.server.behavior = () => (cluster.calls.includes('grantLease') ? noLeader : 'respond');
   expect(await cluster.run('lock a --wait 100ms --timeout 1s -- true')).toMatchObject({
     exit: 6,
     stderr: expect.stringContaining('mokv: no leader is known'),

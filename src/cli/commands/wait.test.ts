@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { replaceFiles } from '../../shared/files/replace-files.ts';
@@ -14,7 +14,7 @@ let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -167,9 +167,9 @@ it('exits 8 with the reason on timeout', async () => {
 it('keeps the reason if the timeout interrupts the last attempt', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   let attempts = 0;
-  server.fate = () => {
+  server.behavior = () => {
     attempts += 1;
-    return attempts > 1 ? new MokvError('DEADLINE_EXCEEDED', 'too late') : 'answer';
+    return attempts > 1 ? new MokvError('DEADLINE_EXCEEDED', 'too late') : 'respond';
   };
   expect((await mokv('wait --applied 5 --timeout 1s')).stderr).toContain(
     'at revision 4, expected at least 5',
@@ -177,7 +177,7 @@ it('keeps the reason if the timeout interrupts the last attempt', async () => {
 });
 
 it('does not retry permanent errors', async () => {
-  server.fate = () => new MokvError('PERMISSION_DENIED', 'user "nobody" may not observe');
+  server.behavior = () => new MokvError('PERMISSION_DENIED', 'user "nobody" may not observe');
   expect(await mokv('wait --leader')).toEqual({
     exit: 5,
     stdout: '',

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CommandRun, runCommand } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 
 stallProofClockForFile();
@@ -10,7 +10,7 @@ let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   server = await new FakeServer({ home }).start();
   server.store.put('a', '1');
 });
@@ -50,7 +50,7 @@ it.each<[string, CommandRun['environment'], string]>([
 });
 
 it('--timeout overrides MOKV_TIMEOUT', async () => {
-  server.fate = () => 'silence';
+  server.behavior = () => 'hang';
   const { exit, stderr } = await mokv('get a --timeout 200ms', { timeout: '24h' });
   // On a busy machine, the timeout can expire during the handshake.
   expect({ exit, stderr }).toEqual({

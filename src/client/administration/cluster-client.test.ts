@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
@@ -16,7 +16,7 @@ let b: FakeServer;
 const clients: KvClient[] = [];
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -69,7 +69,7 @@ describe('a restore', () => {
 
 describe('cluster changes', () => {
   it('follow a redirect to the leader', async () => {
-    a.fate = (method) => (method === 'check' ? 'answer' : notLeader(b.endpoint));
+    a.behavior = (method) => (method === 'check' ? 'respond' : notLeader(b.endpoint));
     const { cluster } = await clientOf([a.endpoint]);
     await cluster.addMember({ id: 'n2', addr: 'h:2', nonVoter: true }, within(5000));
     await cluster.promoteMember('n2', within(5000));
@@ -89,7 +89,7 @@ describe('cluster changes', () => {
   });
 
   it('have an unknown outcome without a response, and are not retried', async () => {
-    a.fate = () => 'silence';
+    a.behavior = () => 'hang';
     const { cluster } = await clientOf([a.endpoint, b.endpoint]);
     await expect(cluster.removeMember('n2', within(300))).rejects.toMatchObject({
       code: 'OUTCOME_UNKNOWN',
@@ -102,7 +102,7 @@ describe('cluster changes', () => {
   it.each(['CONDITION_FAILED', 'DEADLINE_EXCEEDED', 'NOT_FOUND'] as const)(
     'fail with %s as reported by the server',
     async (code) => {
-      a.fate = () => new MokvError(code, 'as it is', { hint: 'then this' });
+      a.behavior = () => new MokvError(code, 'as it is', { hint: 'then this' });
       const { cluster } = await clientOf([a.endpoint]);
       await expect(cluster.promoteMember('n2', within(5000))).rejects.toMatchObject({
         code,

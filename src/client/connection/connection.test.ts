@@ -10,7 +10,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { keysService, kvService } from '../../api/services.ts';
@@ -30,7 +30,7 @@ let sessions = 0;
 let answer: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   credentials = await readCredentials({
     cacert: file('ca.pem'),
     cert: file('root-client.pem'),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { issued } from '../../../test/support/issued-certificate.ts';
 import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
-import { makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities } from '../../../test/support/server/fake-server.ts';
 import { issueIdentity } from '../../pki/authority.ts';
 import { readAuthority, writeCertificateAndKey } from '../../pki/certificate-files.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
@@ -12,7 +12,7 @@ import { type CredentialFiles, readCredentials } from './credentials.ts';
 let home: string;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   await writeFile(file('empty.pem'), '');
   await writeFile(file('text.pem'), 'not PEM');
 });

@@ -20,7 +20,7 @@ import {
   it,
   onTestFinished,
 } from 'vitest';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { kvService } from '../../api/services.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { connect } from '../connect.ts';
@@ -32,7 +32,7 @@ let server: FakeServer;
 const clients: KvClient[] = [];
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {

@@ -193,7 +193,7 @@ describe('a followed map', () => {
     const followed = await client.text().follow();
     followed.on('error', failure.resolve);
     for (const server of context.cluster.servers) {
-      server.fate = () => new MokvError('PERMISSION_DENIED', 'you may no more');
+      server.behavior = () => new MokvError('PERMISSION_DENIED', 'you may no more');
     }
     context.server(0).stop();
     await context.server(0).start();

@@ -52,7 +52,7 @@ describe('lock', () => {
   it('aborts `lost` when its lease is gone', async () => {
     const client = context.client();
     const held = await lock(client, 'l', { ttlMs: 1000 });
-    context.cluster.store.endLease(1);
+    context.cluster.store.revokeLease(1);
     await expect.poll(() => held.lost.aborted).toBe(true);
     expect(held.lost.reason).toMatchObject({ code: 'NOT_FOUND' });
     await held.release();
@@ -77,7 +77,7 @@ describe('lock', () => {
     await using _first = await lock(client, 'l', { ttlMs: 60_000 });
     const second = lock(client, 'l', { ttlMs: 1000 });
     await waiters(2);
-    context.cluster.store.endLease(2);
+    context.cluster.store.revokeLease(2);
     await expect(second).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 

@@ -87,7 +87,7 @@ describe('a pipeline', () => {
     const client = context.client([0, 1]);
     await setAll(client, 10);
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     await setAll(client, 10);
     expect(context.cluster.store.applied).toHaveLength(20);
     expect(new Set(context.cluster.store.applied).size).toBe(10);
@@ -114,10 +114,10 @@ describe('a pipeline', () => {
   });
 
   it('omits request IDs for mökv members', async () => {
-    context.server(0).fate = (method) =>
+    context.server(0).behavior = (method) =>
       method === 'pipelined' && callsOf(0).filter((call) => call.startsWith('pipelined')).length < 2
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
-        : 'answer';
+        : 'respond';
     const client = context.client([0], { clientId: 'me' });
     await setAll(client, 5);
     expect(context.cluster.store.applied).toHaveLength(5);
@@ -126,8 +126,8 @@ describe('a pipeline', () => {
 
   it('preserves per-key order when request IDs are rejected', async () => {
     let isRefused = false;
-    context.server(0).fate = (method) => {
-      if (method !== 'pipelined' || isRefused) return 'answer';
+    context.server(0).behavior = (method) => {
+      if (method !== 'pipelined' || isRefused) return 'respond';
       isRefused = true;
       return new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids');
     };
@@ -141,7 +141,7 @@ describe('a pipeline', () => {
     const end = new AbortController();
     const { signal } = end;
     await Promise.all(numbers(20_000).map((number) => client.set(`k${number}`, '1', { signal })));
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const reads = Promise.allSettled(numbers(20_000).map(() => client.get('k1', { signal })));
     await expect.poll(() => callsOf(0).at(-1)).toMatch('pipelined');
     end.abort();
@@ -152,7 +152,7 @@ describe('a pipeline', () => {
   it('reports an unknown outcome on timeout and continues', async () => {
     const client = context.client();
     await setAll(client, 2);
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const deadline = Date.now() + 200;
     const results = await Promise.allSettled([
       client.set('a', bytes('1'), { deadline }),
@@ -162,7 +162,7 @@ describe('a pipeline', () => {
       { reason: { code: 'OUTCOME_UNKNOWN', requestId: { sequence: 3 } } },
       { reason: { code: 'DEADLINE_EXCEEDED' } },
     ]);
-    context.server(0).fate = () => 'answer';
+    context.server(0).behavior = () => 'respond';
     await client.set('c', bytes('1'));
     expect(context.cluster.store.items.has('c')).toBe(true);
   });
@@ -170,7 +170,7 @@ describe('a pipeline', () => {
   it('cancels an operation when its signal aborts', async () => {
     const client = context.client();
     await setAll(client, 3);
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const end = new AbortController();
     const results = Promise.allSettled([
       client.set('a', bytes('1'), { signal: end.signal }),
@@ -200,9 +200,9 @@ describe('a pipeline', () => {
 
   it('does not time out queued operations while others get responses', async () => {
     const client = context.client([0], { timeoutMs: 1000 });
-    context.server(0).fate = () => {
+    context.server(0).behavior = () => {
       vi.advanceTimersByTime(100);
-      return 'answer';
+      return 'respond';
     };
     const begun = performance.now();
     await setAll(client, 12_000);
@@ -213,7 +213,7 @@ describe('a pipeline', () => {
   it('closes with its client', async () => {
     const client = context.client();
     await setAll(client, 3);
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const results = Promise.allSettled([client.set('a', bytes('1')), client.get('b')]);
     await expect.poll(() => callsOf(0).at(-1)).toBe('pipelined 2');
     client.close();

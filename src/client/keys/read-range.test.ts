@@ -68,10 +68,10 @@ describe('rangeAll', () => {
   it('tries every server before failing with COMPACTED', async () => {
     const client = await filled(['a']);
     for (const server of context.cluster.servers) {
-      server.fate = () => new MokvError('COMPACTED', 'too old');
+      server.behavior = () => new MokvError('COMPACTED', 'too old');
     }
     await expect(client.range({}, { revision: 1 })).rejects.toMatchObject({ code: 'COMPACTED' });
-    context.server(1).fate = () => 'answer';
+    context.server(1).behavior = () => 'respond';
     expect(await client.range({}, { revision: 1 })).toMatchObject({ revision: 1 });
   });
 

@@ -33,7 +33,7 @@ it('fails a batched read whose response was lost, if a retry would see a later w
   const client = context.client([0, 1]);
   await client.batch([set('a', '1'), set('b', '1')]);
   context.cluster.successor = context.server(1);
-  context.server(0).fate = () => 'die';
+  context.server(0).behavior = () => 'crash';
   expect(await client.batch([get('a'), get('b'), set('a', '2'), get('a')])).toMatchObject([
     { error: { code: 'UNAVAILABLE' } },
     found('1'),

@@ -48,7 +48,7 @@ describe('watch', () => {
     const one = Buffer.alloc(70_000);
     for (const key of ['a', 'b', 'c']) await client.set(`w/${key}`, one);
     for (const server of context.cluster.servers) {
-      server.fate = (method) => (method === 'watch' ? 'die' : 'answer');
+      server.behavior = (method) => (method === 'watch' ? 'crash' : 'respond');
     }
     const watched = startWatch(client, { initial: true });
     await watched.until('initial end 3');
@@ -95,20 +95,20 @@ describe('watch', () => {
     await watched.until('created');
     const others = [context.server(0), context.server(2)];
     for (const server of others) {
-      server.fate = (method) =>
-        method === 'watch' ? new MokvError('RESOURCE_EXHAUSTED', 'too many watches') : 'answer';
+      server.behavior = (method) =>
+        method === 'watch' ? new MokvError('RESOURCE_EXHAUSTED', 'too many watches') : 'respond';
     }
     context.server(1).stop();
     await client.set('w/a', '1');
     const refusals = () => context.server(2).calls.filter((method) => method === 'watch').length;
     await expect.poll(refusals).toBeGreaterThan(1);
-    context.server(0).fate = () => 'answer';
+    context.server(0).behavior = () => 'respond';
     await watched.until('w/a 1');
     watched.stop();
   });
 
   it('fails when the server rejects it', async () => {
-    context.server(0).fate = () => new MokvError('RESOURCE_EXHAUSTED', 'too many watches');
+    context.server(0).behavior = () => new MokvError('RESOURCE_EXHAUSTED', 'too many watches');
     await expect(startWatch(context.client()).seen).rejects.toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
     });

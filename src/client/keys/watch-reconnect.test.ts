@@ -37,9 +37,9 @@ describe('a watch whose server is behind', () => {
 
   it('reconnects through a load balancer to another server', async () => {
     for (const server of context.cluster.servers) {
-      server.fate = (method) => (method === 'getServers' ? behind : 'answer');
+      server.behavior = (method) => (method === 'getServers' ? behind : 'respond');
     }
-    context.server(1).fate = () => behind;
+    context.server(1).behavior = () => behind;
     const targets = [1, 2].map((index) => parseEndpoint(context.server(index).endpoint));
     const balancer = await PortForward.to(targets);
     onTestFinished(() => balancer.close());
@@ -176,7 +176,8 @@ function contact() {
 /** Makes the given servers reject watches, and all others accept them. */
 function refuseWatches(refusing: readonly FakeServer[]): void {
   for (const server of context.cluster.servers) {
-    server.fate = (method) => (method === 'watch' && refusing.includes(server) ? behind : 'answer');
+    server.behavior = (method) =>
+      method === 'watch' && refusing.includes(server) ? behind : 'respond';
   }
 }
 

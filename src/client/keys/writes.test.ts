@@ -8,7 +8,7 @@ describe('a write', () => {
   it('is applied once when the leader stops before responding', async () => {
     const client = context.client([0, 1]);
     await client.set('warm', bytes('1'));
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     const written = client.set('k', bytes('v'));
     await expect.poll(() => context.cluster.store.applied).toContain('set k v');
     context.cluster.leader = context.server(1);
@@ -18,7 +18,7 @@ describe('a write', () => {
 
   it('reports an unknown outcome with its ID on timeout, and `outcome` finds it', async () => {
     const client = context.client([0]);
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const failure: unknown = await client
       .set('k', bytes('v'), { deadline: Date.now() + 200 })
       .catch((error: unknown) => error);
@@ -27,7 +27,7 @@ describe('a write', () => {
       metadata: { request_client: expect.any(String), request_sequence: '1' },
     });
     if (!(failure instanceof MokvError)) throw failure;
-    context.server(0).fate = () => 'answer';
+    context.server(0).behavior = () => 'respond';
     const requestId = { client: failure.metadata.request_client ?? '', sequence: 1 };
     expect(await client.outcome(requestId)).toEqual({ known: false });
     const set = { type: 'set', revision: 1, created: true, previous: undefined };
@@ -56,29 +56,29 @@ describe('a write', () => {
     const set = client.set('k', bytes('2'), { condition: { type: 'absent' } });
     await expect(set).rejects.toMatchObject({ code: 'CONDITION_FAILED' });
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     const deleted = client.delete('k', { condition: { type: 'revision', revision: 1 } });
     expect(await deleted).toMatchObject({ deleted: true });
     expect(context.cluster.store.applied).toEqual(['set k 1', 'delete k']);
   });
 
   it('omits its ID for mökv members and is then not retried', async () => {
-    context.server(0).fate = (method) =>
+    context.server(0).behavior = (method) =>
       method === 'set' && context.server(0).calls.length === 1
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
-        : 'answer';
+        : 'respond';
     const client = context.client([0, 1]);
     await client.set('k', bytes('1'));
     expect(context.server(0).calls).toEqual(['set', 'set']);
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     const lost = client.set('k', bytes('2'));
     await expect(lost).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', metadata: {} });
     expect(context.cluster.store.applied).toEqual(['set k 1', 'set k 2']);
   });
 
   it('keeps a caller-supplied ID even if it is rejected', async () => {
-    context.server(0).fate = () => new MokvError('UNIMPLEMENTED', 'no request ids');
+    context.server(0).behavior = () => new MokvError('UNIMPLEMENTED', 'no request ids');
     const requestId = { client: 'me', sequence: 7 };
     const written = context.client().set('k', bytes('1'), { requestId });
     await expect(written).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
@@ -90,7 +90,7 @@ describe('a write', () => {
     const client = context.client([0, 1]);
     expect(await client.set('k', bytes('1'))).toMatchObject({ revision: 0 });
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     await expect(client.set('k', bytes('2'))).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
     expect(context.cluster.store.applied).toEqual(['set k 1', 'set k 2']);
   });
@@ -121,7 +121,7 @@ describe('a batch', () => {
   it('is applied once when the leader stops before responding', async () => {
     const client = context.client([0, 1]);
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     const results = await client.batch([
       { type: 'set', key: 'a', value: bytes('1') },
       { type: 'set', key: 'b', value: bytes('2') },
@@ -131,14 +131,14 @@ describe('a batch', () => {
   });
 
   it('omits IDs for mökv members and is then not retried', async () => {
-    context.server(0).fate = () =>
+    context.server(0).behavior = () =>
       context.server(0).calls.length === 1
         ? new MokvError('UNIMPLEMENTED', 'n3 is a member without request ids')
-        : 'answer';
+        : 'respond';
     const client = context.client([0, 1]);
     await client.set('a', bytes('1'));
     context.cluster.successor = context.server(1);
-    context.server(0).fate = () => 'die';
+    context.server(0).behavior = () => 'crash';
     const results = await client.batch([{ type: 'set', key: 'a', value: bytes('2') }]);
     expect(results).toMatchObject([{ error: { code: 'OUTCOME_UNKNOWN' } }]);
     expect(context.cluster.store.applied).toEqual(['set a 1', 'set a 2']);
@@ -154,7 +154,7 @@ describe('a batch', () => {
   });
 
   it('reports an unknown outcome for each write without a response', async () => {
-    context.server(0).fate = () => 'silence';
+    context.server(0).behavior = () => 'hang';
     const results = await context.client().batch(
       [
         { type: 'set', key: 'a', value: bytes('1') },

@@ -53,7 +53,7 @@ it('uses only a working endpoint, and does not wait for its list', async () => {
   const { ino } = await stat(file);
   await mokv('get k');
   expect((await stat(file)).ino).toBe(ino);
-  first.fate = (method) => (method === 'getServers' ? 'silence' : 'answer');
+  first.behavior = (method) => (method === 'getServers' ? 'hang' : 'respond');
   expect(await mokv('get k --timeout 1s')).toMatchObject(found);
   expect([context.server(1).calls, context.server(2).calls]).toEqual([[], []]);
 });
@@ -69,7 +69,7 @@ it('falls back from a removed node that is still running', async () => {
   await mokv('get k');
   context.cluster.servers.shift();
   onTestFinished(() => first.stop());
-  first.fate = () => new MokvError('NO_LEADER', 'n1 was removed');
+  first.behavior = () => new MokvError('NO_LEADER', 'n1 was removed');
   expect(await mokv('get k')).toMatchObject(found);
 });
 
@@ -79,7 +79,7 @@ it('reports the error of a member that is up but has no quorum', async () => {
   context.server(2).stop();
   const message = 'n2 has no leader and cannot authenticate cluster users';
   const metadata = { reason: 'behind' };
-  context.server(1).fate = () => new MokvError('UNAVAILABLE', message, { metadata });
+  context.server(1).behavior = () => new MokvError('UNAVAILABLE', message, { metadata });
   expect((await mokv('get k --timeout 3s')).stderr).toContain(message);
 });
 

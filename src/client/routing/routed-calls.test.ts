@@ -43,15 +43,16 @@ describe('a client that was given one address', () => {
   it("retries a lease renewal if the leader's response is lost", async () => {
     const client = await knowingClient();
     const { id: leaseId } = await client.grantLease(60_000);
-    const fates = [new MokvError('OUTCOME_UNKNOWN', 'the connection to the leader was lost')];
-    context.server(0).fate = (method) => (method === 'keepLease' && fates.pop()) || 'answer';
+    const behaviors = [new MokvError('OUTCOME_UNKNOWN', 'the connection to the leader was lost')];
+    context.server(0).behavior = (method) =>
+      (method === 'keepLease' && behaviors.pop()) || 'respond';
     await client.keepLease(leaseId);
     expect(countOf(context.server(0).calls, 'keepLease')).toBeGreaterThanOrEqual(2);
   });
 
   it('tries another server if a read gets no response in half its timeout', async () => {
     const client = await knowingClient();
-    for (const server of [1, 2]) context.server(server).fate = () => 'silence';
+    for (const server of [1, 2]) context.server(server).behavior = () => 'hang';
     const item = await client.get('k', { deadline: Date.now() + 4500 });
     expect(item).toMatchObject({ key: 'k' });
   });
@@ -129,7 +130,7 @@ describe('a client that was given one address', () => {
 });
 
 it('waits patienceMs for a leader and includes that time in its error', async () => {
-  context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
+  context.server(0).behavior = () => new MokvError('NO_LEADER', 'no leader');
   const options = { deadline: Date.now() + 60_000, patienceMs: 300 };
   const message = 'gave up after 0.3 s: no leader';
   const client = context.client();
@@ -143,8 +144,8 @@ it('waits patienceMs for a leader and includes that time in its error', async ()
 it.each(['connects', 'answers'])(
   'reports a lost quorum rather than a server that never %s',
   async (what) => {
-    context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
-    context.server(1).fate = () => 'silence';
+    context.server(0).behavior = () => new MokvError('NO_LEADER', 'no leader');
+    context.server(1).behavior = () => 'hang';
     if (what === 'connects') {
       context.server(1).stop();
       const port = Number(context.server(1).endpoint.split(':')[1]);
@@ -163,7 +164,7 @@ it('reconnects until a load balancer picks the leader, if no follower forwards',
   const refusal = new MokvError('NOT_LEADER', 'n1 leads', {
     metadata: { leader_addr: balancer.endpoint },
   });
-  for (const index of [1, 2]) context.server(index).fate = () => refusal;
+  for (const index of [1, 2]) context.server(index).behavior = () => refusal;
   const client = context.clientAt(balancer.endpoint);
   expect(await client.set('k', 'v')).toMatchObject({ created: true });
   expect(balancer.connections).toBe(3);
@@ -172,7 +173,7 @@ it('reconnects until a load balancer picks the leader, if no follower forwards',
 describe('close', () => {
   it('cancels in-flight and later calls', async () => {
     const client = context.client();
-    context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
+    context.server(0).behavior = () => new MokvError('NO_LEADER', 'no leader');
     const waiting = client.get('k', { consistency: 'stale' });
     const outcome = expect(waiting).rejects.toMatchObject({ code: 'CANCELLED' });
     await expect.poll(() => context.server(0).calls.length).toBeGreaterThan(1);

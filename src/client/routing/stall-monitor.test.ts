@@ -24,7 +24,7 @@ it.each([1, 50])('moves %i writes from a frozen leader, and applies each once', 
 
 it('moves a write from a leader that answers probes but has been replaced', async () => {
   const { client, failures } = await connected();
-  context.server(0).fate = (method) => (method === 'set' ? 'silence' : 'answer');
+  context.server(0).behavior = (method) => (method === 'set' ? 'hang' : 'respond');
   const written = client.set('k', 'new');
   await expect.poll(() => callsTo(0, 'set')).toBe(2);
   context.cluster.leader = context.server(2);
@@ -47,7 +47,7 @@ it.each([1, 50])(
   async (count) => {
     const { client, failures } = await connected();
     const [probes, atFollower] = [callsTo(0, 'getServers'), callsTo(1, 'getServers')];
-    context.server(0).fate = (method) => (method === 'getServers' ? 'answer' : 'silence');
+    context.server(0).behavior = (method) => (method === 'getServers' ? 'respond' : 'hang');
     const giveUp = new AbortController();
     const writes = Promise.allSettled(
       Array.from({ length: count }, (_, at) => client.set(`${at}`, 'v', { signal: giveUp.signal })),
@@ -102,7 +102,7 @@ it('moves a call from a silent session that was replaced while it waited', async
   await Promise.all(['a', 'b'].map((key) => client.set(key, 'v')));
   // A rejected read makes the client dial again, while the pipeline stays on the first session.
   const rejections = [new MokvError('NO_LEADER', 'no leader')];
-  context.server(0).fate = (method) => (method === 'range' && rejections.pop()) || 'answer';
+  context.server(0).behavior = (method) => (method === 'range' && rejections.pop()) || 'respond';
   await expect
     .poll(async () => {
       rejections.push(new MokvError('NO_LEADER', 'no leader'));
@@ -118,7 +118,7 @@ it('moves a call from a silent session that was replaced while it waited', async
 it('lets a slow lease renewal use all of its time', async () => {
   const { client, failures } = await connected();
   const { id } = await client.grantLease(60_000);
-  context.server(0).fate = (method) => (method === 'keepLease' ? 'silence' : 'answer');
+  context.server(0).behavior = (method) => (method === 'keepLease' ? 'hang' : 'respond');
   await expect(client.keepLease(id, { timeoutMs: 1500 })).rejects.toMatchObject({
     code: 'DEADLINE_EXCEEDED',
   });
@@ -140,7 +140,7 @@ async function connected(options: ClientOptions = {}) {
 }
 
 function freeze(index: number): void {
-  context.server(index).fate = () => 'silence';
+  context.server(index).behavior = () => 'hang';
 }
 
 function callsTo(index: number, method: string): number {

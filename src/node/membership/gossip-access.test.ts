@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
-import { saneVsn } from '../../../test/support/gossip/gossip-core.ts';
+import { validVsn } from '../../../test/support/gossip/gossip-core.ts';
 import { until } from '../../../test/support/poll.ts';
 import { encodeMessage } from '../gossip/core/codec/memberlist-codec.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
@@ -97,7 +97,7 @@ describe('GossipAccess', () => {
       node: 'silent',
       incarnation: 1,
       meta: Buffer.alloc(0),
-      vsn: saneVsn,
+      vsn: validVsn,
       address: Buffer.of(127, 0, 0, 1),
       port: silent.address().port,
     });

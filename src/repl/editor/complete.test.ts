@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import type { CommandContext } from '../../cli/framework/command-context.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
@@ -10,7 +10,7 @@ let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   server = await new FakeServer({ home }).start();
 });
 

@@ -6,7 +6,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { runScript } from './run-script.ts';
 
 describe('runScript', () => {
@@ -61,7 +61,7 @@ describe('a script', () => {
   let server: FakeServer;
 
   beforeAll(async () => {
-    home = await makeIdentities();
+    home = await createIdentities();
   });
 
   beforeEach(async () => {
@@ -230,9 +230,9 @@ describe('a script', () => {
 
   it('stops immediately when interrupted', async () => {
     const interruption = new AbortController();
-    server.fate = () => {
+    server.behavior = () => {
       interruption.abort('SIGINT');
-      return 'silence';
+      return 'hang';
     };
     const result = await repl([], { stdin: 'get a\nget a', signal: interruption.signal });
     expect(result).toMatchObject({ exit: 130, stdout: '' });

@@ -84,8 +84,8 @@ describe('the cluster', () => {
   });
 
   it('does not wait for an unresponsive node', async () => {
-    client.failures.set('statusAt n3', 'silence');
-    client.failures.set('members', 'silence');
+    client.failures.set('statusAt n3', 'hang');
+    client.failures.set('members', 'hang');
     start();
     await shows('n2', (state) => nodesOf(state).find(({ id, role }) => id === 'n2' && role));
     expect(nodesOf(store.getState()).map(({ rtt }) => rtt.type)).not.toContain('timeout');

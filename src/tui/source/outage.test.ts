@@ -13,7 +13,7 @@ it('opens without a quorum on stale reads, and recovers by itself', async () => 
   const healthy = new Map(client.statuses);
   for (const [id, status] of healthy)
     client.statuses.set(id, { ...status, role: 'candidate', leaderId: '', peers: [] });
-  client.failures.set('range', 'silence');
+  client.failures.set('range', 'hang');
   client.ageMs = 180_000;
   start();
   await shows(/Keys .*STALE 3m.*cfg\/ .*STALE 3m.*\n.*cfg\/.* port +8080/);
@@ -37,7 +37,7 @@ it('keeps the visited folders and their values when no node responds', async () 
   store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
   await shows(/─ cfg\/port /);
 
-  for (const method of ['range', 'staleRange', 'watch']) client.failures.set(method, 'silence');
+  for (const method of ['range', 'staleRange', 'watch']) client.failures.set(method, 'hang');
   client.failures.set('status', new MokvError('UNAVAILABLE', 'cannot connect to 10.0.0.1:8400'));
   const [header] = (await shows(/Keys .*STALE \d+s.*cfg\/port .*STALE.*\n.*8080/)).split('\n');
   expect(header).toMatch(/^ 3fa9c1d2 +STALE/);

@@ -96,7 +96,7 @@ async function use(program: string): Promise<void> {
   onTestFinished(() => terminal.close());
   await terminal.shows('greeting');
   await terminal.keys('q');
-  await terminal.ends('ended with 0');
+  await terminal.showsAtEnd('ended with 0');
 }
 
 function makeProject(name: string, manifest: object): string {

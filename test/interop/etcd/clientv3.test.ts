@@ -32,7 +32,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     await startClusters();
   }, buildMs);
 
-  afterAll(endClusters);
+  afterAll(stopClusters);
 
   // The comparisons run first because both stores must have the same history.
   it.for([
@@ -66,14 +66,14 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     mokv = await startMokvCluster({ nodes: 3, security: 'TLS' });
   }
 
-  async function endClusters(): Promise<void> {
+  async function stopClusters(): Promise<void> {
     await etcd.end();
     await mokv.end();
   }
 
   /** Runs a scenario. Each line that the program prints requests a fault, which is acknowledged once injected. */
   async function runScenario(scenario: string) {
-    if (isDirty) await endClusters().then(startClusters);
+    if (isDirty) await stopClusters().then(startClusters);
     isDirty = true;
     const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${process.env.SEED ?? 1}`];
     const child = spawn(program, [...clientFlags(mokv), ...flags, scenario]);

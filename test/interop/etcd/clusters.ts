@@ -85,7 +85,7 @@ export async function startMokvCluster(
     });
   const end = () => {
     client.close();
-    return endNodes(home, nodes);
+    return stopNodes(home, nodes);
   };
   return started({ home, nodes, tls, client, processes, leader, end });
 }
@@ -141,7 +141,7 @@ export async function startEtcdCluster(
       const pages = await Promise.all(members.map(({ metrics }) => pageAt(`${metrics}/metrics`)));
       return nodes.find((_, at) => pages[at]?.includes('\netcd_server_is_leader 1'));
     });
-  return started({ home, nodes, tls, leader, end: () => endNodes(home, nodes) });
+  return started({ home, nodes, tls, leader, end: () => stopNodes(home, nodes) });
 }
 
 /** Returns the etcd flags for the certificates that prepareDevCluster created in the directory. */
@@ -188,7 +188,7 @@ async function started<Kind extends Cluster>(cluster: Kind): Promise<Kind> {
   }
 }
 
-async function endNodes(home: string, nodes: readonly ClusterNode[]): Promise<void> {
+async function stopNodes(home: string, nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.kill()));
   await rm(home, { recursive: true });
 }

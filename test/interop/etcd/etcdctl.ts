@@ -38,8 +38,8 @@ export class Etcdctl {
 
   start(line: string) {
     const { home, tls } = this.cluster;
-    const patience = ['--dial-timeout=30s', '--command-timeout=30s'];
-    const words = [...clientFlags(this.cluster, [this.node]), ...patience, ...line.split(' ')];
+    const timeouts = ['--dial-timeout=30s', '--command-timeout=30s'];
+    const words = [...clientFlags(this.cluster, [this.node]), ...timeouts, ...line.split(' ')];
     // `check datascale` trusts only the system CAs.
     const env = { PATH: process.env.PATH, SSL_CERT_FILE: tls?.ca };
     const child = spawn(this.#program, words, { cwd: home, env });

@@ -50,7 +50,7 @@ echo '127.0.0.1 localhost n1 old new' > /var/hosts; mount --bind /var/hosts /etc
 
 describe.runIf(hasOwnMachines())('the samples produce the documented output', () => {
   it.for([...runs])('%s', { timeout: buildMs }, async ([name, ofRun], { skip }) => {
-    const home = makeHome();
+    const home = createHome();
     const situation = pageSetups[name] ?? '';
     const text = [situation, ...ofRun.map(({ code }) => code)].join('\n');
     const missing = await providePrograms(text, join(home, 'programs'));
@@ -63,7 +63,7 @@ describe.runIf(hasOwnMachines())('the samples produce the documented output', ()
 });
 
 it('the TypeScript samples type-check', async () => {
-  const home = makeHome();
+  const home = createHome();
   for (const sample of samples.filter(({ language }) => language === 'ts')) {
     writeFileSync(join(home, `${sample.place.replaceAll(/\W/g, '-')}.ts`), programOf(sample));
   }
@@ -93,7 +93,7 @@ function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
 }
 
 /** Creates a directory that serves as the reader's home, checkout and project. */
-function makeHome(): string {
+function createHome(): string {
   const home = mkdtempSync(join(tmpdir(), 'mokv-manual-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   mkdirSync(join(home, 'node_modules'));

@@ -39,7 +39,7 @@ export interface NodeState {
   readonly lastIndex: number;
   readonly snapshotIndex: number;
   /** The responsive peers for which a mokv leader retains log entries. */
-  readonly answering?: readonly string[];
+  readonly responsive?: readonly string[];
   readonly servers: readonly ServerState[];
 }
 

@@ -95,7 +95,7 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
       await cluster.expectEqualContents();
       const { lastIndex } = await follower.state();
       await follower.kill();
-      await leader.until('misses it', ({ answering }) => !answering?.includes(follower.id));
+      await leader.until('misses it', ({ responsive }) => !responsive?.includes(follower.id));
       await cluster.write(leader, 100);
       await leader.until('has a newer snapshot', (state) => state.snapshotIndex > lastIndex + 10);
       await follower.start();

@@ -260,7 +260,7 @@ function stateOf({ replica }: Node): NodeState {
     ...{ role, term, commitIndex, appliedIndex, lastIndex, snapshotIndex },
     leader: leader?.id ?? '',
     servers: configuration.servers,
-    answering: peers.filter((peer) => peerState(peer) !== 'unreachable').map(({ id }) => id),
+    responsive: peers.filter((peer) => peerState(peer) !== 'unreachable').map(({ id }) => id),
   };
 }
 

@@ -116,7 +116,7 @@ for (const { version, isThere } of agents) {
         const mike = await pool.mokv('mike');
         const alive = { alpha: 'alive', bravo: 'alive', mike: 'alive' };
         await pool.assemble([alpha], [mike, alpha], [bravo, alpha]);
-        await pool.untilRemembered(alpha, bravo, mike);
+        await pool.untilSnapshotListsPeers(alpha, bravo, mike);
 
         await mike.kill();
         await pool.expectViews([alpha, bravo], { ...alive, mike: 'failed' });
@@ -155,7 +155,7 @@ for (const { version, isThere } of agents) {
       const mike = await pool.mokv('mike');
       const alive = { alpha: 'alive', bravo: 'alive', mike: 'alive' };
       await pool.assemble([alpha], [mike, alpha], [bravo, alpha]);
-      await pool.untilRemembered(alpha, bravo, mike);
+      await pool.untilSnapshotListsPeers(alpha, bravo, mike);
 
       await bravo.kill();
       await pool.expectViews([alpha, mike], { ...alive, bravo: 'failed' });

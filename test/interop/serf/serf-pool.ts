@@ -96,7 +96,7 @@ export class SerfPool {
    * Waits until each member's snapshot file lists the others, so that it can rejoin after a restart. Sends user events,
    * because a Serf agent flushes the file only on later writes.
    */
-  async untilRemembered(...members: readonly PoolMember[]): Promise<void> {
+  async untilSnapshotListsPeers(...members: readonly PoolMember[]): Promise<void> {
     for (const { id } of members) {
       const missing = async () => {
         await members[0]?.userEvent('written', '');

@@ -24,27 +24,27 @@ export class ClientProcess extends ProgramProcess {
   readonly #stdin: Writable | null;
   #lastId = 0;
 
-  /** `complain` and `remark` receive messages that are not tied to a request. */
+  /** `onError` and `onInfo` receive messages that are not tied to a request. */
   constructor(
     name: string,
     program: Program,
-    { complain, remark }: Record<'complain' | 'remark', (text: string) => void>,
+    { onError, onInfo }: Record<'onError' | 'onInfo', (text: string) => void>,
   ) {
     super(program);
     this.name = name;
     const child = this.spawn([]);
     this.#stdin = child.stdin;
     child.once('exit', (code) => {
-      if (this.isRunning) complain(`the program exited with ${code}: ${this.log.slice(-2000)}`);
+      if (this.isRunning) onError(`the program exited with ${code}: ${this.log.slice(-2000)}`);
     });
     if (child.stdout === null) return;
     createInterface(child.stdout).on('line', (line) => {
       const [id, kind = '', ...words] = line.split(' ');
       const request = this.#requests.get(Number(id));
       const text = words.join(' ');
-      if (request) request.hear(kind, text);
-      else if (kind === 'remark') remark(text);
-      else complain(kind === 'error' ? text : line);
+      if (request) request.receive(kind, text);
+      else if (kind === 'remark') onInfo(text);
+      else onError(kind === 'error' ? text : line);
     });
   }
 
@@ -58,7 +58,7 @@ export class ClientProcess extends ProgramProcess {
   }
 }
 
-export class Request extends EventEmitter<{ heard: [] }> {
+export class Request extends EventEmitter<{ message: [] }> {
   readonly id: number;
   readonly command: string;
   /** Revisions of the events that have not been consumed yet. */
@@ -74,11 +74,11 @@ export class Request extends EventEmitter<{ heard: [] }> {
     this.#fail = fail;
   }
 
-  hear(kind: string, text: string): void {
+  receive(kind: string, text: string): void {
     if (kind === 'event') this.events.push(Number(text));
     else if (kind !== 'ok') this.#fail(`${this.command}: ${text}`);
     else if (this.answer === undefined) this.answer = Number(text);
     else this.#fail(`${this.command}: it was created again`);
-    this.emit('heard');
+    this.emit('message');
   }
 }

@@ -37,7 +37,7 @@ const metrics = [
 const { clients, skipped } = await installClients();
 // etcd is built from the same Go module as clientv3.
 if (skipped.includes('clientv3')) {
-  say('INCOMPLETE: without Go there is no etcd to compare with');
+  print('INCOMPLETE: without Go there is no etcd to compare with');
   process.exit(2);
 }
 
@@ -50,7 +50,7 @@ const mokv = clusters.adopt(
   end,
 );
 
-say(`${clients.map(({ name }) => name).join(', ')} run for ${minutes} minutes`);
+print(`${clients.map(({ name }) => name).join(', ')} run for ${minutes} minutes`);
 await reportNodes(mokv);
 const reports = setInterval(() => void reportNodes(mokv), reportMs);
 const ofEtcd = clients.filter(({ name }) => name !== 'mokv');
@@ -62,11 +62,11 @@ clearInterval(reports);
 await reportNodes(mokv);
 
 const differences = [...onMokv].filter((notice) => !onEtcd.has(notice));
-for (const notice of differences) say(`ONLY ON MOKV: ${notice}`);
-say(
-  `noticed on mokv: ${onMokv.size}, on etcd: ${onEtcd.size}, on mokv alone: ${differences.length}`,
+for (const notice of differences) print(`ONLY ON MOKV: ${notice}`);
+print(
+  `onProblem on mokv: ${onMokv.size}, on etcd: ${onEtcd.size}, on mokv alone: ${differences.length}`,
 );
-if (skipped.length > 0) say(`INCOMPLETE: ${skipped.join(' and ')} did not run`);
+if (skipped.length > 0) print(`INCOMPLETE: ${skipped.join(' and ')} did not run`);
 if (differences.length > 0) process.exitCode = 1;
 else if (skipped.length > 0) process.exitCode = 2;
 
@@ -74,12 +74,12 @@ else if (skipped.length > 0) process.exitCode = 2;
 async function collectProblems(store: string, cluster: Cluster, clients: readonly Client[]) {
   const notices = new Set<string>();
   await soak(cluster, clients, plan, {
-    noticed(client, part, text) {
-      say(`${client} on ${store}, ${part}: NOTICED ${text}`);
+    onProblem(client, part, text) {
+      print(`${client} on ${store}, ${part}: NOTICED ${text}`);
       notices.add(`${client}, ${part}: ${text.replaceAll(/\b\d+\b/g, 'N')}`);
     },
-    remarked: (client, text) => say(`${client} on ${store}: REMARK ${text}`),
-    finished: (client, part, summary) => say(`${client} on ${store}, ${part}: ${summary}`),
+    onInfo: (client, text) => print(`${client} on ${store}: REMARK ${text}`),
+    finished: (client, part, summary) => print(`${client} on ${store}, ${part}: ${summary}`),
   });
   return notices;
 }
@@ -90,10 +90,10 @@ async function reportNodes({ processes }: MokvCluster): Promise<void> {
       .then((answer) => answer.text())
       .catch(() => '');
     const lines = page.split('\n').filter((line) => metrics.includes(line.split(' ')[0] ?? ''));
-    say(`n${at + 1}: ${lines.join(', ') || 'no metrics'}`);
+    print(`n${at + 1}: ${lines.join(', ') || 'no metrics'}`);
   }
 }
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${text}\n`);
 }

@@ -11,11 +11,11 @@ const releases = new Map<string, () => unknown>();
 const client = await connected();
 for await (const line of createInterface(process.stdin)) {
   const [id = '', command = '', name = '', number] = line.split(' ');
-  obey(id, command, name, Number(number)).catch((error) => say(id, 'error', error));
+  runCommand(id, command, name, Number(number)).catch((error) => print(id, 'error', error));
 }
 process.exit();
 
-function say(...words: unknown[]): void {
+function print(...words: unknown[]): void {
   process.stdout.write(`${words.join(' ').replaceAll('\n', ' ')}\n`);
 }
 
@@ -23,9 +23,9 @@ function connected(): Promise<KvClient> {
   let alarm: NodeJS.Timeout | undefined;
   // The client leaves the ready state after a few seconds without a response, which is normal on a busy machine.
   const onState = (state: ClientState): void => {
-    if (alarm || state !== 'ready') say(0, 'remark', `it is ${state}`);
+    if (alarm || state !== 'ready') print(0, 'remark', `it is ${state}`);
     if (state !== 'ready') {
-      alarm ??= setTimeout(() => say(0, 'error', 'it has not been ready for 30 s'), 30_000);
+      alarm ??= setTimeout(() => print(0, 'error', 'it has not been ready for 30 s'), 30_000);
       return;
     }
     clearTimeout(alarm);
@@ -34,10 +34,15 @@ function connected(): Promise<KvClient> {
   return connect(new URL(url).host, { ca, cert, key, onState, timeoutMs: 60_000 });
 }
 
-async function obey(id: string, command: string, name: string, number: number): Promise<void> {
+async function runCommand(
+  id: string,
+  command: string,
+  name: string,
+  number: number,
+): Promise<void> {
   switch (command) {
     case 'put':
-      return say(id, 'ok', (await client.set(name, 'x'.repeat(number))).revision);
+      return print(id, 'ok', (await client.set(name, 'x'.repeat(number))).revision);
     case 'watch':
       return follow(client, id, name, 0);
     case 'slow-watch':
@@ -49,7 +54,7 @@ async function obey(id: string, command: string, name: string, number: number): 
     case 'release':
       await releases.get(name)?.();
       releases.delete(name);
-      return say(id, 'ok');
+      return print(id, 'ok');
   }
   throw new Error(`unknown command "${command}"`);
 }
@@ -63,9 +68,9 @@ async function follow(kv: KvClient, id: string, key: string, pauseMs: number): P
       { start: key, end: `${key}\0` },
       { signal: released.signal },
     )) {
-      if (message.type === 'created') say(id, 'ok');
+      if (message.type === 'created') print(id, 'ok');
       if (message.type !== 'changes') continue;
-      say(id, 'event', message.revision);
+      print(id, 'event', message.revision);
       if (leftMs > 0) await delay(leftMs);
       leftMs = 0;
     }
@@ -83,13 +88,13 @@ async function register(id: string, key: string, ttlMs: number): Promise<void> {
     released.abort();
     return client.revokeLease(leaseId);
   });
-  say(id, 'ok');
+  print(id, 'ok');
   await client.keepLeaseAlive(leaseId, released.signal);
 }
 
 async function hold(id: string, name: string, ttlMs: number): Promise<void> {
   const held = await lock(client, name, { ttlMs });
-  held.lost.addEventListener('abort', () => say(id, 'error', held.lost.reason));
+  held.lost.addEventListener('abort', () => print(id, 'error', held.lost.reason));
   releases.set(id, () => held.release());
-  say(id, 'ok');
+  print(id, 'ok');
 }

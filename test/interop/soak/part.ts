@@ -47,7 +47,7 @@ export class Part {
     return round;
   }
 
-  untilTheEnd(): Promise<void> {
+  untilDeadline(): Promise<void> {
     return this.rest(this.#endsAt - performance.now());
   }
 
@@ -59,17 +59,17 @@ export class Part {
     return this.#client.send(command, (text) => this.#failed.abort(text));
   }
 
-  async ask(command: string): Promise<Request> {
+  async call(command: string): Promise<Request> {
     const request = this.send(command);
-    await this.answerTo(request);
+    await this.waitForResponse(request);
     return request;
   }
 
   put(key: string, bytes = 16): Promise<number> {
-    return this.answerTo(this.send(`put ${key} ${bytes}`));
+    return this.waitForResponse(this.send(`put ${key} ${bytes}`));
   }
 
-  answerTo(request: Request, seconds = this.plan.timeoutSeconds): Promise<number> {
+  waitForResponse(request: Request, seconds = this.plan.timeoutSeconds): Promise<number> {
     return this.#waitFor(request, 'answer', seconds, () => request.answer);
   }
 
@@ -82,7 +82,7 @@ export class Part {
   }
 
   async release(request: Request): Promise<void> {
-    await this.ask(`release ${request.id}`);
+    await this.call(`release ${request.id}`);
     if (request.events.length === 0) return;
     throw new Error(`${request.command}: unexpected events at revisions ${request.events}`);
   }
@@ -94,7 +94,7 @@ export class Part {
       for (;;) {
         const taken = take();
         if (taken !== undefined) return taken;
-        await once(request, 'heard', { signal: this.#failed.signal });
+        await once(request, 'message', { signal: this.#failed.signal });
       }
     } finally {
       clearTimeout(timer);

@@ -17,8 +17,8 @@ it(`${names} keep their watches, leases and locks`, { timeout: 300_000 }, async 
   const notices: string[] = [];
   const finished: string[] = [];
   await soak(mokv, clients, plan, {
-    noticed: (client, part, text) => notices.push(`${client}, ${part}: ${text}`),
-    remarked: (client, text) => process.stderr.write(`${client} remarks: ${text}\n`),
+    onProblem: (client, part, text) => notices.push(`${client}, ${part}: ${text}`),
+    onInfo: (client, text) => process.stderr.write(`${client} remarks: ${text}\n`),
     finished: (client, part) => finished.push(`${client}, ${part}`),
   });
   expect(notices).toEqual([]);

@@ -6,9 +6,9 @@ import { Part, type Plan } from './part.ts';
 const load = {
   /** Per round. Writes in a burst share log entries, so they are cheap for the nodes. */
   busyPuts: 8,
-  briefWatches: 5,
+  shortWatches: 5,
   /** More than 256, a common limit on streams per connection. */
-  watchesAtOnce: 300,
+  concurrentWatches: 300,
   /** 16 MiB in total, more than the buffers and flow control windows between a node and a client can hold. */
   flood: { key: 'flood', puts: 64, bytes: 256 * 1024 },
   /** Java starts slowly on a busy machine. */
@@ -16,8 +16,8 @@ const load = {
 } as const;
 
 export interface Listener {
-  noticed(client: string, part: string, text: string): void;
-  remarked(client: string, text: string): void;
+  onProblem(client: string, part: string, text: string): void;
+  onInfo(client: string, text: string): void;
   finished(client: string, part: string, summary: string): void;
 }
 
@@ -28,7 +28,7 @@ const parts: Record<string, Work> = {
   'busy-watch': busyWatch,
   'quiet-watch': quietWatch,
   'many-watches': manyWatches,
-  'brief-watches': briefWatches,
+  'brief-watches': shortWatches,
   lease,
   'held-lock': heldLock,
   'lock-in-turns': lockInTurns,
@@ -46,12 +46,12 @@ export async function soak(
   if (!tls) throw new Error('the soak needs a cluster with TLS');
   const processes = clients.map(({ name, program }, at) => {
     return new ClientProcess(name, program(`${nodes[at % nodes.length]?.url}`, tls), {
-      complain: (text) => listener.noticed(name, 'connection', text),
-      remark: (text) => listener.remarked(name, text),
+      onError: (text) => listener.onProblem(name, 'connection', text),
+      onInfo: (text) => listener.onInfo(name, text),
     });
   });
   const partOf = (client: ClientProcess, name: string) =>
-    new Part(client, name, plan, (text) => listener.noticed(client.name, name, text));
+    new Part(client, name, plan, (text) => listener.onProblem(client.name, name, text));
   const play = async (client: ClientProcess, name: string, work: Work) => {
     const summary = await partOf(client, name).run(work);
     if (summary !== undefined) listener.finished(client.name, name, summary);
@@ -68,13 +68,13 @@ export async function soak(
 }
 
 function start(part: Part): Promise<number> {
-  return part.answerTo(part.send(`put ${part.key} 1`), load.startSeconds);
+  return part.waitForResponse(part.send(`put ${part.key} 1`), load.startSeconds);
 }
 
 async function busyWatch(part: Part): Promise<string> {
-  const watch = await part.ask(`watch ${part.key}`);
+  const watch = await part.call(`watch ${part.key}`);
   const rounds = await part.repeat(part.plan.restMs, async () => {
-    const revisions = await atOnce(load.busyPuts, () => part.put(part.key));
+    const revisions = await concurrently(load.busyPuts, () => part.put(part.key));
     for (const revision of revisions.sort((a, b) => a - b)) await part.expectEvent(watch, revision);
   });
   await part.release(watch);
@@ -82,8 +82,8 @@ async function busyWatch(part: Part): Promise<string> {
 }
 
 async function quietWatch(part: Part): Promise<string> {
-  const watch = await part.ask(`watch ${part.key}`);
-  await part.untilTheEnd();
+  const watch = await part.call(`watch ${part.key}`);
+  await part.untilDeadline();
   await part.expectEvent(watch, await part.put(part.key));
   await part.release(watch);
   return 'its first event at the end';
@@ -91,7 +91,8 @@ async function quietWatch(part: Part): Promise<string> {
 
 async function manyWatches(part: Part): Promise<string> {
   const watches: Request[] = [];
-  while (watches.length < load.watchesAtOnce) watches.push(await part.ask(`watch ${part.key}`));
+  while (watches.length < load.concurrentWatches)
+    watches.push(await part.call(`watch ${part.key}`));
   const reachAll = async () => {
     const revision = await part.put(part.key);
     for (const watch of watches) await part.expectEvent(watch, revision);
@@ -102,16 +103,16 @@ async function manyWatches(part: Part): Promise<string> {
   return `${rounds + 1} events for each of ${watches.length} watches`;
 }
 
-async function briefWatches(part: Part): Promise<string> {
+async function shortWatches(part: Part): Promise<string> {
   const rounds = await part.repeat(part.plan.restMs, async () => {
-    const watches = await atOnce(load.briefWatches, () => part.ask(`watch ${part.key}`));
+    const watches = await concurrently(load.shortWatches, () => part.call(`watch ${part.key}`));
     const revision = await part.put(part.key);
     for (const watch of watches) {
       await part.expectEvent(watch, revision);
       await part.release(watch);
     }
   });
-  return `${load.briefWatches * rounds} watches opened and closed`;
+  return `${load.shortWatches * rounds} watches opened and closed`;
 }
 
 /** All slow watchers share one burst of writes, which the fastest client sends once every watch is open. */
@@ -120,7 +121,7 @@ function slowWatches(clients: number): Work {
   const watching: Part[] = [];
   return async (part) => {
     const { pauseSeconds, timeoutSeconds } = part.plan;
-    const watch = await part.ask(`slow-watch ${load.flood.key} ${pauseSeconds}`).finally(() => {
+    const watch = await part.call(`slow-watch ${load.flood.key} ${pauseSeconds}`).finally(() => {
       watching.push(part);
       if (watching.length === clients) flood.resolve(watching[0]?.run(writeFlood));
     });
@@ -139,14 +140,14 @@ async function writeFlood(part: Part): Promise<number[]> {
   const { key, puts, bytes } = load.flood;
   const revisions: number[] = [];
   while (revisions.length < puts) revisions.push(await part.put(key, bytes));
-  await part.untilTheEnd();
+  await part.untilDeadline();
   return [...revisions, await part.put(key)];
 }
 
 async function lease(part: Part): Promise<string> {
-  const registration = await part.ask(`register ${part.key} ${part.plan.ttlSeconds}`);
-  const watch = await part.ask(`watch ${part.key}`);
-  await part.untilTheEnd();
+  const registration = await part.call(`register ${part.key} ${part.plan.ttlSeconds}`);
+  const watch = await part.call(`watch ${part.key}`);
+  await part.untilDeadline();
   // If the lease had expired, the key's delete event would arrive first.
   await part.expectEvent(watch, await part.put(part.key));
   await part.release(watch);
@@ -157,14 +158,14 @@ async function lease(part: Part): Promise<string> {
 async function heldLock(part: Part): Promise<string> {
   const { seconds, ttlSeconds, timeoutSeconds } = part.plan;
   const command = `lock ${part.key} ${ttlSeconds} ${seconds + 2 * timeoutSeconds}`;
-  const holder = await part.ask(command);
-  await part.release(await handOver(part, holder, () => part.untilTheEnd()));
+  const holder = await part.call(command);
+  await part.release(await handOver(part, holder, () => part.untilDeadline()));
   return 'handed to its waiter at the end';
 }
 
 async function lockInTurns(part: Part): Promise<string> {
   const { restMs, ttlSeconds, timeoutSeconds } = part.plan;
-  let holder = await part.ask(`lock ${part.key} ${ttlSeconds} ${timeoutSeconds}`);
+  let holder = await part.call(`lock ${part.key} ${ttlSeconds} ${timeoutSeconds}`);
   const rounds = await part.repeat(0, async () => {
     holder = await handOver(part, holder, () => part.rest(2 * restMs));
   });
@@ -178,10 +179,10 @@ async function handOver(part: Part, holder: Request, work: () => Promise<void>):
   await work();
   if (waiter.answer !== undefined) throw new Error(`${holder.command}: it has two holders`);
   await part.release(holder);
-  await part.answerTo(waiter);
+  await part.waitForResponse(waiter);
   return waiter;
 }
 
-function atOnce<Result>(count: number, call: () => Promise<Result>): Promise<Result[]> {
+function concurrently<Result>(count: number, call: () => Promise<Result>): Promise<Result[]> {
   return Promise.all(Array.from({ length: count }, call));
 }

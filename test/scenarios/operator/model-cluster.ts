@@ -10,7 +10,7 @@ import { MokvError } from '../../../src/shared/errors.ts';
 import type { Random } from '../../../src/shared/random.ts';
 import type { Machine } from './fleet.ts';
 import { trusts } from './member-files.ts';
-import { type ModelNode, type Surroundings, startModelNode } from './model-node.ts';
+import { type ModelNode, type NodeEnvironment, startModelNode } from './model-node.ts';
 
 export class ModelMachine implements Machine {
   readonly name: string;
@@ -151,7 +151,7 @@ export class ModelCluster {
     );
   }
 
-  #around(machine: ModelMachine): Surroundings {
+  #around(machine: ModelMachine): NodeEnvironment {
     return {
       history: this.history,
       writer: {

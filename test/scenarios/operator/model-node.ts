@@ -25,7 +25,7 @@ import { ignoreMokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../../support/captured-log.ts';
 
 /** Raft and the network, as one node sees them. */
-export interface Surroundings {
+export interface NodeEnvironment {
   /** The committed states, oldest first. */
   readonly history: readonly Subjects[];
   readonly writer: Pick<AccessWriter, 'commit'>;
@@ -45,7 +45,11 @@ const ignore = (): undefined => undefined;
  * Runs the real startup checks, and the real components that change cert-dir. `position` is how much of the history the
  * node has replayed.
  */
-export async function startModelNode(loaded: LoadedConfig, around: Surroundings, position: number) {
+export async function startModelNode(
+  loaded: LoadedConfig,
+  around: NodeEnvironment,
+  position: number,
+) {
   const { config } = loaded;
   const { nodeName: id, security, gossipKeyFile: path = '' } = config;
   if (security === undefined) throw new Error('a managed node uses TLS');
@@ -116,7 +120,7 @@ export async function startModelNode(loaded: LoadedConfig, around: Surroundings,
   };
 }
 
-function createNode(id: string, around: Surroundings, start: number): LocalNode {
+function createNode(id: string, around: NodeEnvironment, start: number): LocalNode {
   let position = start;
   const node = {
     id,

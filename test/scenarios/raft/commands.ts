@@ -42,7 +42,7 @@ export const commands: Readonly<Record<string, Command>> = {
   slow: (world, id) => world.slow(id as string),
   fast: (world, id) => world.fast(id as string),
   'writes-take': (world, ms, ...ids) => {
-    for (const id of ids) world.writesTake(Number(ms), id);
+    for (const id of ids) world.setWriteLatency(Number(ms), id);
   },
   narrow: (world, id) => world.narrow(id as string),
   written: (world, id) => world.finishWrite(id as string),

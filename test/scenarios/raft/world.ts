@@ -206,7 +206,7 @@ export class World {
     this.#narrow.add(id);
   }
 
-  writesTake(ms: number, id: string): void {
+  setWriteLatency(ms: number, id: string): void {
     this.#node(id).writeMs = ms;
   }
 

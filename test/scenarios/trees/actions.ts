@@ -10,7 +10,7 @@ export interface Entry {
 
 export type Keys = Readonly<Record<string, Entry>>;
 
-export interface Moment {
+export interface PastState {
   readonly keys: Keys;
   readonly revision: number;
   /** Real time, unaffected by the test's clock jumps. */
@@ -60,7 +60,7 @@ export class Actions {
     return this.pick([...'uvwxyz']);
   }
 
-  next(keys: Keys, past: readonly Moment[]): Action {
+  next(keys: Keys, past: readonly PastState[]): Action {
     const tree = this.pick(trees);
     return this.pick([
       () => this.#set(keys),
@@ -129,7 +129,7 @@ export class Actions {
     };
   }
 
-  #rewind(keys: Keys, tree: string, past: readonly Moment[]): Action {
+  #rewind(keys: Keys, tree: string, past: readonly PastState[]): Action {
     const then = this.pick(past);
     const isReverted = (key: string) =>
       key.startsWith(tree) && !keys[key]?.expiry && !then.keys[key]?.expiry;
@@ -158,8 +158,8 @@ export class Actions {
  * Returns the keys leased between `then` and the tree's next change. Retained versions have no timestamps for leased
  * keys, so a revert cannot tell whether they already existed at `then`.
  */
-function leasedRightAfter(then: Moment, past: readonly Moment[], tree: string): string[] {
-  const keysOf = ({ keys }: Moment, isLeased: boolean) =>
+function leasedRightAfter(then: PastState, past: readonly PastState[], tree: string): string[] {
+  const keysOf = ({ keys }: PastState, isLeased: boolean) =>
     select(keys, (key, { expiry }) => key.startsWith(tree) && (expiry === 'lease') === isLeased);
   const later = past.slice(past.indexOf(then));
   const changed = later.findIndex(

@@ -9,7 +9,7 @@ import {
   Actions,
   type Entry,
   type Keys,
-  type Moment,
+  type PastState,
   select,
   trees,
 } from './actions.ts';
@@ -42,7 +42,7 @@ it.each(seeds)(
     const forgets = seed % 2 === 0;
     if (forgets) await node.kv.retention.set('', { versions: 1000 });
     for (const tree of [...trees, ...trees]) await node.kv.set(actions.key(tree), actions.value());
-    const past: Moment[] = [];
+    const past: PastState[] = [];
     let effective = 0;
     for (let step = 0; step < steps; step += 1) {
       await disturb(actions);
@@ -82,7 +82,7 @@ async function disturb(actions: Actions): Promise<void> {
   }
 }
 
-async function observe(): Promise<Moment> {
+async function observe(): Promise<PastState> {
   const { entries, revision } = await node.kv.range({});
   const keys: Record<string, Entry> = {};
   for (const { key, value, leaseId, expiresAtMs } of entries.filter((one) => one.type === 'item')) {
@@ -97,9 +97,9 @@ async function observe(): Promise<Moment> {
 
 async function checkAction(
   action: Action,
-  before: Moment,
+  before: PastState,
   readable?: readonly string[],
-): Promise<Moment> {
+): Promise<PastState> {
   const { line, stdin = '', named, expected, refusals, mayLeave } = action;
   const run = (flags: string) =>
     readable
@@ -144,8 +144,8 @@ async function checkAction(
 /** Reverts the action, either by revision or as the latest change under its prefix, and checks the result. */
 async function checkUndo(
   { line, named }: Action,
-  before: Moment,
-  after: Moment,
+  before: PastState,
+  after: PastState,
   byTree: boolean,
 ): Promise<void> {
   const isPermanent = (key: string) => !before.keys[key]?.expiry && !after.keys[key]?.expiry;
@@ -163,14 +163,14 @@ async function checkUndo(
 }
 
 /** Returns the last revision in the history. Retained versions omit revisions that only deleted a leased key. */
-async function lastKnownRevision({ revision }: Moment): Promise<number> {
+async function lastKnownRevision({ revision }: PastState): Promise<number> {
   let last = 0;
   for await (const message of node.kv.history({}, { fromRevision: revision + 1 }))
     last = message.revision;
   return last;
 }
 
-async function timestampsSince({ revision }: Moment): Promise<number[]> {
+async function timestampsSince({ revision }: PastState): Promise<number[]> {
   const { entries } = await node.kv.range({}, { authors: true });
   return entries.flatMap((one) =>
     one.type === 'item' && one.modRevision > revision ? (one.author?.timeMs ?? 0) : [],
@@ -184,7 +184,7 @@ function differences(before: Keys, after: Keys) {
 }
 
 /** Reads the writes from the history, so that rewriting an unchanged value also counts. */
-async function writesSince({ revision }: Moment): Promise<Set<object>> {
+async function writesSince({ revision }: PastState): Promise<Set<object>> {
   const writes = new Set<object>();
   for await (const message of node.kv.history({}, { fromRevision: revision + 1 })) {
     for (const event of message.type === 'changes' ? message.events : []) {

@@ -68,12 +68,12 @@ export class ChangeStream {
     if (isSent) this.#revision = Math.max(this.#revision, revision);
   }
 
-  /** Checks that a COMPACTED error is justified, given that the node may have compacted up to `forgottenRevision`. */
-  compacted(forgottenRevision: number): void {
+  /** Checks that a COMPACTED error is justified, given that the node may have compacted up to `compactableRevision`. */
+  compacted(compactableRevision: number): void {
     this.#check(
-      this.#revision < forgottenRevision,
+      this.#revision < compactableRevision,
       () =>
-        `received COMPACTED from a node that should have all changes after revision ${forgottenRevision}`,
+        `received COMPACTED from a node that should have all changes after revision ${compactableRevision}`,
     );
   }
 

@@ -271,8 +271,8 @@ describe('ProcessView', () => {
 
   it('records the highest index acknowledged before a read (I21)', () => {
     const view = new ProcessView('n1', new LogView());
-    view.readAsked(1, 7);
-    expect([view.readAnswered(1), view.readAnswered(1)]).toEqual([7, 0]);
+    view.readRequested(1, 7);
+    expect([view.readCompleted(1), view.readCompleted(1)]).toEqual([7, 0]);
   });
 });
 

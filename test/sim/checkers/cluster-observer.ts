@@ -33,7 +33,7 @@ export class ClusterObserver implements Observer {
   readonly commits: Commits;
   readonly lags: Lags;
   /** The highest index whose effect a client has seen. */
-  answeredIndex = 0;
+  acknowledgedIndex = 0;
   /** Each node's durable state. Lost disks are kept, since their acknowledged entries counted toward commits. */
   readonly #disks = new Map<string, LogView>();
   /** Each dead node's disk including its in-flight write. The next start reveals whether that write survived. */
@@ -77,7 +77,7 @@ export class ClusterObserver implements Observer {
     if (known !== undefined) return known;
     const view = new ProcessView(process.machine.id, this.diskOf(process.machine).copy());
     view.snapshotIndex = this.#snapshots.get(process.machine.id) ?? 0;
-    view.answeredAtStart = this.answeredIndex;
+    view.acknowledgedAtStart = this.acknowledgedIndex;
     this.#processes.set(process, view);
     return view;
   }
@@ -104,7 +104,7 @@ export class ClusterObserver implements Observer {
     const segments = segmentNumbersOf(machine.root);
     if (segments.length > 1) this.#hit('restartWithSeveralSegments');
     if (segments.length > 0 && !segments.includes(1)) this.#hit('restartAfterSegmentsWereRemoved');
-    if (machine.isCorrupted) this.#hit('damagedDiskStartedAnyway');
+    if (machine.isCorrupted) this.#hit('corruptedDiskStartedAnyway');
     this.#record('start', machine.id, [term, found.lastIndex]);
   }
 
@@ -134,10 +134,10 @@ export class ClusterObserver implements Observer {
     this.#hit('replacedDirectoryStopped');
   }
 
-  refusedToStart(machine: SimMachine, { message }: Error): void {
+  failedToStart(machine: SimMachine, { message }: Error): void {
     check(machine.isCorrupted, 'I20', () => `${machine.id} rejected an intact disk: ${message}`);
-    this.#record('refusedToStart', machine.id, [0, 0]);
-    this.#hit('damagedDiskRefused');
+    this.#record('failedToStart', machine.id, [0, 0]);
+    this.#hit('corruptedDiskRejected');
   }
 
   died(process: RunningProcess): void {
@@ -226,7 +226,7 @@ export class ClusterObserver implements Observer {
       );
     }
     for (const outcome of reads) {
-      const floor = view.readAnswered(outcome.id);
+      const floor = view.readCompleted(outcome.id);
       if (outcome.type === 'failed') continue;
       if (outcome.index > view.appliedIndex) this.#hit('readWaitedForApply');
       check(
@@ -241,11 +241,11 @@ export class ClusterObserver implements Observer {
   stepped(process: RunningProcess, message: RaftMessage): void {
     this.lags.stepped(process, message);
     if (!signsOfLeader.has(message.type)) return;
-    this.viewOf(process).leaderSignMs = process.machine.clock.now();
+    this.viewOf(process).leaderContactMs = process.machine.clock.now();
   }
 
-  readAsked(process: RunningProcess, id: number): void {
-    this.viewOf(process).readAsked(id, this.answeredIndex);
+  readRequested(process: RunningProcess, id: number): void {
+    this.viewOf(process).readRequested(id, this.acknowledgedIndex);
   }
 
   writeStarted(process: RunningProcess, write: Write): void {
@@ -362,11 +362,11 @@ export class ClusterObserver implements Observer {
     if (role === 'candidate' && this.#isRemoved(node)) this.#hit('removedNodeCampaigned');
     const led = view.leaderTerm > 0;
     view.changesRole(role, term);
-    if (led || role === 'leader') view.leaderSignMs = process.machine.clock.now();
+    if (led || role === 'leader') view.leaderContactMs = process.machine.clock.now();
     if (role !== 'leader') return;
     this.#hit('electionWon');
     if ([...this.#processes.values()].filter(({ leaderTerm }) => leaderTerm > 0).length > 1) {
-      this.#hit('twoLeadersAtOnce');
+      this.#hit('twoConcurrentLeaders');
     }
     const { configuration } = process.raft;
     const { hardState } = this.diskOf(process.machine);
@@ -383,7 +383,7 @@ export class ClusterObserver implements Observer {
   }
 
   #repeats(view: ProcessView, index: number): void {
-    const repetition = this.committedLog.requests.repetitionAt(index);
+    const repetition = this.committedLog.requests.duplicateAt(index);
     if (repetition === undefined) return;
     this.#hit('retryDeduplicated');
     if (repetition.isOfNewerTerm) this.#hit('retryAfterLeaderChange');

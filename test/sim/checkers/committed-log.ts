@@ -17,7 +17,7 @@ import { checkBackup, PastModel } from '../../support/kv/past-model.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
-import { RequestsOnce } from './requests-once.ts';
+import { ExactlyOnceChecker } from './requests-once.ts';
 import { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
@@ -38,7 +38,7 @@ interface Digest {
 export class CommittedLog {
   readonly mutations: Mutation[] = [];
   readonly history = new StateHistory();
-  readonly requests = new RequestsOnce();
+  readonly requests = new ExactlyOnceChecker();
   readonly #entries: Entry[] = [];
   readonly #digests: Digest[] = [{ appliedHash: emptyHash, content: 0 }];
   readonly #store = new Store();
@@ -67,7 +67,7 @@ export class CommittedLog {
   }
 
   /** The latest revision that a node may have compacted. Snapshots from older cluster versions have no history. */
-  forgottenRevision(appliedIndex: number, snapshotIndex: number): number {
+  compactableRevision(appliedIndex: number, snapshotIndex: number): number {
     const raised = this.#versions.find(({ version }) => version >= clusterVersions.etcd);
     const unshared = this.history.revisionAt(
       Math.min(snapshotIndex, raised?.index ?? snapshotIndex),
@@ -165,11 +165,11 @@ export class CommittedLog {
   }
 
   #execute(entry: Entry, before: Digest): Digest {
-    const keptBefore = keptOf(this.#store);
+    const retainedBefore = retainedOf(this.#store);
     const applied = this.#store.apply(entry);
     const { outcomes, changes } = applied;
     const { timeMs } = this.#store;
-    let content = before.content + keptOf(this.#store) - keptBefore;
+    let content = before.content + retainedOf(this.#store) - retainedBefore;
     for (const { revision, events } of changes) {
       for (const event of events) {
         const { key, item, previous } = event;
@@ -237,7 +237,7 @@ function checkPast(work: () => void): void {
   }
 }
 
-function keptOf({
+function retainedOf({
   retention: { rules, kept },
   subjects,
 }: Pick<StoreView, 'retention' | 'subjects'>): number {
@@ -246,7 +246,7 @@ function keptOf({
 }
 
 function contentOf(view: StoreView): number {
-  let content = keptOf(view);
+  let content = retainedOf(view);
   for (const [key, item] of view.entries()) content += digestOf(key, item);
   return content;
 }

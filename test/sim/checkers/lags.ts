@@ -18,7 +18,7 @@ const limits = {
   /** The lowest clock rate that a fault can set. */
   clockRateMin: 0.5,
   /** Election timeouts until a healed cluster is considered stable. `healthyTimeouts` is the same for a node. */
-  calmTimeouts: 10,
+  stableTimeouts: 10,
   healthyTimeouts: 5,
 } as const;
 
@@ -32,7 +32,7 @@ interface Cluster {
 /** Per-process observations, in virtual time. */
 interface Seen {
   /** When the node last received an outdated commit index, which it has no way to detect. */
-  misledAtMs: number;
+  staleCommitAtMs: number;
   healthySinceMs: number;
 }
 
@@ -65,13 +65,13 @@ export class Lags {
     });
   }
 
-  faultStruck(isPersistent: boolean): void {
+  faultInjected(isPersistent: boolean): void {
     this.#calmFromMs = Number.POSITIVE_INFINITY;
     this.#hasPersistentFaults = isPersistent;
   }
 
   healed(): void {
-    this.#calmFromMs = this.#now + this.#timeouts(limits.calmTimeouts);
+    this.#calmFromMs = this.#now + this.#timeouts(limits.stableTimeouts);
     this.#hasPersistentFaults = false;
   }
 
@@ -81,7 +81,8 @@ export class Lags {
     const isConfirmed = !isRequest(message) && this.#cluster.viewOf(process).leaderTerm > 0;
     const told = message.type === 'appendEntries' ? message.commitBound : undefined;
     const index = isConfirmed ? process.raft.commitIndex : told;
-    if (index !== undefined && this.#isOld(index + 1)) this.#seenOf(process).misledAtMs = this.#now;
+    if (index !== undefined && this.#isOld(index + 1))
+      this.#seenOf(process).staleCommitAtMs = this.#now;
   }
 
   /** Checks I29 for a client that has been missing `revision` since `sinceMs`. `what` describes the symptom. */
@@ -93,8 +94,8 @@ export class Lags {
   ): void {
     const committedMs = this.#revisionTimes[revision];
     if (committedMs === undefined) return;
-    const { misledAtMs } = this.#seenOf(process);
-    const startMs = Math.max(committedMs, sinceMs, misledAtMs, process.awakeSinceMs);
+    const { staleCommitAtMs } = this.#seenOf(process);
+    const startMs = Math.max(committedMs, sinceMs, staleCommitAtMs, process.awakeSinceMs);
     const overMs =
       this.#now -
       startMs -
@@ -167,7 +168,7 @@ export class Lags {
     const { machine, replica } = process;
     const leader = this.#cluster.leaderOf();
     if (leader === undefined || leader !== this.#leader) return false;
-    const silenceMs = machine.clock.now() - this.#cluster.viewOf(process).leaderSignMs;
+    const silenceMs = machine.clock.now() - this.#cluster.viewOf(process).leaderContactMs;
     return (
       serverOf(leader.raft.configuration, machine.id) !== undefined &&
       (process === leader || silenceMs < this.#timeouts(1)) &&
@@ -181,7 +182,7 @@ export class Lags {
   }
 
   #seenOf(process: RunningProcess): Seen {
-    const seen = this.#seen.get(process) ?? { misledAtMs: 0, healthySinceMs: this.#now };
+    const seen = this.#seen.get(process) ?? { staleCommitAtMs: 0, healthySinceMs: this.#now };
     this.#seen.set(process, seen);
     return seen;
   }

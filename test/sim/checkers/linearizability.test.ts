@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
-import { type Dice, diceOf } from '../dice.ts';
+import { createRng, type Rng } from '../dice.ts';
 import type { Answer, Call, Expected, Operation } from '../history.ts';
 import { checkKeys } from './keys.ts';
 import { linearizability } from './linearizable.ts';
@@ -226,29 +226,29 @@ describe('checkKeys', () => {
 type PlainType = Exclude<Call['type'], 'compareAndSet'>;
 
 function randomHistories(seedName: string, types: readonly PlainType[]): readonly Operation[][] {
-  const dice = diceOf(4, seedName);
-  return Array.from({ length: 1500 }, () => randomHistory(dice, types));
+  const rng = createRng(4, seedName);
+  return Array.from({ length: 1500 }, () => randomHistory(rng, types));
 }
 
-function randomHistory(dice: Dice, types: readonly PlainType[]): Operation[] {
-  const moments = Array.from({ length: 12 }, (_, moment) => moment).sort(() => dice.random() - 0.5);
-  return Array.from({ length: dice.integer(2, 6) }, (_, id): Operation => {
+function randomHistory(rng: Rng, types: readonly PlainType[]): Operation[] {
+  const moments = Array.from({ length: 12 }, (_, moment) => moment).sort(() => rng.random() - 0.5);
+  return Array.from({ length: rng.integer(2, 6) }, (_, id): Operation => {
     const [one = 0, other = 0] = [moments.pop(), moments.pop()];
-    const type = dice.pick(types);
-    const isOpen = dice.chance(0.15);
-    const item = dice.chance(0.3)
+    const type = rng.pick(types);
+    const isOpen = rng.chance(0.15);
+    const item = rng.chance(0.3)
       ? undefined
       : {
-          value: byteStringOfText(`v${dice.integer(0, 3)}`),
+          value: byteStringOfText(`v${rng.integer(0, 3)}`),
           createRevision: 1,
           modRevision: 1,
           version: 1,
           ...noExpiry,
         };
     const answers: Record<PlainType, Answer> = {
-      set: { type: 'set', revision: 0, created: dice.chance(0.5) },
+      set: { type: 'set', revision: 0, created: rng.chance(0.5) },
       get: { type: 'get', item },
-      delete: { type: 'delete', revision: 0, existed: dice.chance(0.5) },
+      delete: { type: 'delete', revision: 0, existed: rng.chance(0.5) },
     };
     const call: Call = type === 'set' ? { type, key: 'k', value: `v${id}` } : { type, key: 'k' };
     return {
@@ -269,7 +269,7 @@ function someOrderFits(
   isCreatedRight: (created: boolean, state: string | undefined) => boolean,
   state?: string,
 ): boolean {
-  const goesOn = (others: readonly Operation[], after?: string) =>
+  const canContinue = (others: readonly Operation[], after?: string) =>
     someOrderFits(others, isCreatedRight, after);
   if (operations.every(({ returned }) => !Number.isFinite(returned))) return true;
   return operations.some((next) => {
@@ -278,13 +278,13 @@ function someOrderFits(
     const { call, answer } = next;
     if (call.type === 'set') {
       const fits = answer.type !== 'set' || isCreatedRight(answer.created, state);
-      return fits && goesOn(others, call.value);
+      return fits && canContinue(others, call.value);
     }
     if (call.type === 'delete') {
       const fits = answer.type !== 'delete' || answer.existed === (state !== undefined);
-      return fits && goesOn(others);
+      return fits && canContinue(others);
     }
     const fits = answer.type !== 'get' || answer.item?.value === state;
-    return fits && goesOn(others, state);
+    return fits && canContinue(others, state);
   });
 }

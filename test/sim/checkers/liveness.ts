@@ -49,7 +49,7 @@ export interface Wait {
  */
 export class Liveness {
   readonly canCommit: boolean;
-  readonly isLeaderSpared: boolean;
+  readonly isLeaderUnaffected: boolean;
   readonly areEquallySlow: boolean;
   readonly #boundMs: number;
   /** How long the leader may hold large writes so that a member catches up (raft/compaction.ts). */
@@ -66,7 +66,7 @@ export class Liveness {
     this.canCommit = Number.isFinite(paceMs);
     // If normal writes can take a full election timeout, the leader may step down even without a fault.
     const areDisksWell = limits.undisturbedMeans * syncMeanMs < settings.electionTimeoutMs;
-    this.isLeaderSpared =
+    this.isLeaderUnaffected =
       areDisksWell &&
       majorities.some((group) => paceOf(group) === 0 && group.some(({ id }) => id === leader));
     const isWhole = groupsOf(up, up.length).length > 0;
@@ -75,20 +75,20 @@ export class Liveness {
     // A member that has stalled looks like a slow one, until a heartbeat shows that it has been stalled for too long.
     const noticeMs = stallMs({ settings }) + settings.heartbeatIntervalMs;
     const catchUpMs = situation.hasSlowMember ? catchUpWaitMs.max : noticeMs;
-    this.#throttleMs = this.isLeaderSpared ? catchUpMs : 0;
-    this.#boundMs = this.isLeaderSpared
+    this.#throttleMs = this.isLeaderUnaffected ? catchUpMs : 0;
+    this.#boundMs = this.isLeaderUnaffected
       ? limits.undisturbedMeans * (latencyMeanMs + syncMeanMs)
       : limits.electionTimeouts * settings.electionTimeoutMs + diskAllowanceMs(paceMs + syncMeanMs);
   }
 
   /** Checks the latency of a write, whether completed or still in flight. */
   waited({ ms, mayBeThrottled }: Wait): void {
-    const why = this.isLeaderSpared
+    const why = this.isLeaderUnaffected
       ? 'the leader and a majority are healthy'
       : 'a majority can commit';
     check(
       ms <= this.#boundMs + (mayBeThrottled ? this.#throttleMs : 0),
-      this.isLeaderSpared ? 'I27' : 'I26',
+      this.isLeaderUnaffected ? 'I27' : 'I26',
       () => `a write has waited for ${Math.round(ms)} ms, although ${why}`,
     );
   }
@@ -96,7 +96,7 @@ export class Liveness {
   /** Called when the node that acknowledged the last write is no longer the leader. */
   leaderChanged(from: string): void {
     check(
-      !this.isLeaderSpared,
+      !this.isLeaderUnaffected,
       'I27',
       () => `${from} lost leadership, although it and a majority are healthy`,
     );

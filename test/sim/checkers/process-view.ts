@@ -19,9 +19,9 @@ export class ProcessView {
   /** The index of the snapshot that the store was loaded from, or 0. */
   snapshotIndex = 0;
   /** The highest index observed by any client when the process started. */
-  answeredAtStart = 0;
+  acknowledgedAtStart = 0;
   /** When the process last had leader contact or was the leader, by its own clock. */
-  leaderSignMs = Number.NEGATIVE_INFINITY;
+  leaderContactMs = Number.NEGATIVE_INFINITY;
   #appliedIndex = 0;
   #isFirst = true;
   #commitIndex = 0;
@@ -87,12 +87,12 @@ export class ProcessView {
     );
   }
 
-  readAsked(id: number, floor: number): void {
+  readRequested(id: number, floor: number): void {
     this.#reads.set(id, floor);
   }
 
   /** Returns the highest index that clients had observed when this read was requested. */
-  readAnswered(id: number): number {
+  readCompleted(id: number): number {
     const floor = this.#reads.get(id) ?? 0;
     this.#reads.delete(id);
     return floor;

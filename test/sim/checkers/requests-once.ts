@@ -39,13 +39,13 @@ interface Repetition {
  * open request are not applied and return `requestForgotten`. The simulation stays far below the limits at which other
  * outcomes are evicted.
  */
-export class RequestsOnce {
+export class ExactlyOnceChecker {
   readonly #clients = new Map<string, ClientRequests>();
   /** Retries by log index, in ascending order. */
   readonly #repetitions = new Map<number, Repetition>();
 
   /** If the entry at `index` contains a retry, returns where the request was first applied. */
-  repetitionAt(index: number): Repetition | undefined {
+  duplicateAt(index: number): Repetition | undefined {
     return this.#repetitions.get(index);
   }
 

@@ -7,7 +7,7 @@ import { pack } from '../../../src/node/kv/tree/packed-item.ts';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { ChangeStream } from './change-stream.ts';
-import { RequestsOnce } from './requests-once.ts';
+import { ExactlyOnceChecker } from './requests-once.ts';
 import { StaleReads } from './stale-reads.ts';
 import { StateHistory } from './state-history.ts';
 
@@ -40,10 +40,10 @@ function wrote(revision: number): CommandOutcome {
   return { type: 'set', revision, created: false };
 }
 
-describe('RequestsOnce (I22)', () => {
+describe('ExactlyOnceChecker (I22)', () => {
   type Step = readonly [LoggedCommand, CommandOutcome, ...RevisionChange[]];
-  const log = (...steps: readonly Step[]): RequestsOnce => {
-    const requests = new RequestsOnce();
+  const log = (...steps: readonly Step[]): ExactlyOnceChecker => {
+    const requests = new ExactlyOnceChecker();
     steps.forEach(([command, outcome, ...changes], position) => {
       const entry = entryAt(position + 1, position + 1);
       requests.applied(entry, { commands: [command], outcomes: [outcome], changes });
@@ -54,8 +54,8 @@ describe('RequestsOnce (I22)', () => {
 
   it('accepts a retry that returns the original outcome', () => {
     const requests = log(first, [setOf(2), wrote(2), changeOf(2)], [setOf(1), wrote(1)]);
-    expect(requests.repetitionAt(2)).toBeUndefined();
-    expect(requests.repetitionAt(3)).toEqual({ firstIndex: 1, isOfNewerTerm: true });
+    expect(requests.duplicateAt(2)).toBeUndefined();
+    expect(requests.duplicateAt(3)).toEqual({ firstIndex: 1, isOfNewerTerm: true });
     const key = { client, sequence: 1, firstOpen: 0 };
     expect(() => requests.answered('n1', key, wrote(1))).not.toThrow();
     expect(() => requests.answered('n1', key, wrote(2))).toThrow(

@@ -69,7 +69,7 @@ export function keyOf(text: string): ByteString {
 const keys = new Map<string, ByteString>();
 
 /** Returns a guard that throws if a node responds to the same call twice. */
-export function onlyOnce({ machine }: RunningProcess): () => void {
+export function createResponseGuard({ machine }: RunningProcess): () => void {
   let isAnswered = false;
   return () => {
     if (isAnswered) throw new Violation('I5', `${machine.id} responded twice to the same request`);

@@ -42,7 +42,7 @@ export class BulkClient {
   constructor(options: ClientOptions) {
     this.#options = options;
     this.#treeMarks = new TreeMarks(options.world.marks);
-    this.#after(options.dice.between(0, 2000), () => this.#advance(this.#script(), undefined));
+    this.#after(options.rng.between(0, 2000), () => this.#advance(this.#script(), undefined));
   }
 
   stop(): void {
@@ -50,9 +50,9 @@ export class BulkClient {
   }
 
   *#script(): Script {
-    const { dice } = this.#options;
+    const { rng } = this.#options;
     // Any odd stride visits every key. A stride of 1 exercises splits at the end of a tree node.
-    const stride = dice.chance(0.3) ? 1 : 2 * dice.integer(1, limits.keys / 2) + 1;
+    const stride = rng.chance(0.3) ? 1 : 2 * rng.integer(1, limits.keys / 2) + 1;
     const numbers = Array.from({ length: limits.keys }, (_, at) => (at * stride) % limits.keys);
     const unleased = numbers.filter((number) => number % 5 < 2);
     for (const part of partsOf(unleased, 1024)) yield this.#sets(part);
@@ -63,7 +63,7 @@ export class BulkClient {
       const leased = numbers.filter((number) => number % 5 >= 2);
       yield this.#sets(leased, { leaseId });
       yield this.#sets(leased.slice(0, 50));
-      if (dice.chance(0.7)) yield [{ type: 'revokeLease', leaseId }];
+      if (rng.chance(0.7)) yield [{ type: 'revokeLease', leaseId }];
       yield this.#sets(leased.slice(25, 150));
     }
     yield transactionsOf(
@@ -72,7 +72,7 @@ export class BulkClient {
     const borders = numbers.filter((number) => number % 64 === 0);
     for (const starts of partsOf(borders, 32)) {
       yield starts.map((start) => {
-        const end = keyAt(start + dice.integer(50, 63));
+        const end = keyAt(start + rng.integer(50, 63));
         return { type: 'deleteRange', start: keyAt(start), end };
       });
     }
@@ -99,14 +99,14 @@ export class BulkClient {
     attempts: number,
     then: (outcome: CommandOutcome | undefined) => void,
   ): void {
-    const { watch, dice } = this.#options;
+    const { watch, rng } = this.#options;
     const process = watch.leaderOf();
     let isOpen = true;
     const settle = (outcome: CommandOutcome | undefined): void => {
       if (!isOpen) return;
       isOpen = false;
       this.#list();
-      this.#after(dice.exponential(limits.thinkMeanMs), () => {
+      this.#after(rng.exponential(limits.thinkMeanMs), () => {
         if (process?.isAlive && process.replica.hasStore)
           this.#treeMarks.sample(process.replica.store);
         if (outcome !== undefined || attempts === 1) then(outcome);
@@ -132,10 +132,10 @@ export class BulkClient {
   }
 
   #list(): void {
-    const { dice, servers, world } = this.#options;
-    const { process, id } = dice.pick(servers());
+    const { rng, servers, world } = this.#options;
+    const { process, id } = rng.pick(servers());
     const floor = this.#acknowledgedRevision;
-    const revision = dice.chance(0.3) ? Math.max(floor - dice.integer(1, 12), 0) : 0;
+    const revision = rng.chance(0.3) ? Math.max(floor - rng.integer(1, 12), 0) : 0;
     world.scheduler.soon(() =>
       process?.run(() => {
         process.call(
@@ -159,8 +159,8 @@ export class BulkClient {
 
   /** I25: a range returns, in order, exactly the keys implied by the committed events. */
   #checkRange(node: string, view: StoreView): void {
-    const { dice, watch } = this.#options;
-    const first = dice.integer(0, limits.keys - 1);
+    const { rng, watch } = this.#options;
+    const first = rng.integer(0, limits.keys - 1);
     const keys = Array.from({ length: limits.listedMax }, (_, at) => keyAt(first + at));
     const [start, end] = [keyAt(first), keyAt(first + limits.listedMax)];
     const present = (revisionOf: (key: ByteString) => number | undefined): string[] =>

@@ -54,24 +54,24 @@ export class ChangeWatcher {
 
   constructor(options: ClientOptions) {
     this.#options = options;
-    const { dice } = options;
-    this.#user = dice.chance(0.2) ? 'limited' : 'root';
+    const { rng } = options;
+    this.#user = rng.chance(0.2) ? 'limited' : 'root';
     this.#request = {
-      range: dice.pick(ranges),
-      keysOnly: dice.chance(0.1),
-      previous: dice.chance(0.15),
-      progressIntervalMs: dice.pick([100, 1000, 0]),
+      range: rng.pick(ranges),
+      keysOnly: rng.chance(0.1),
+      previous: rng.chance(0.15),
+      progressIntervalMs: rng.pick([100, 1000, 0]),
     };
   }
 
   /** Keeps a watch open until the run ends. */
   start(): void {
-    const { world, dice, servers } = this.#options;
-    world.scheduler.after(dice.exponential(limits.noticeMs), () => {
-      if (this.#watch?.process.isAlive && !dice.chance(limits.leaveChance)) this.#watch.poll();
+    const { world, rng, servers } = this.#options;
+    world.scheduler.after(rng.exponential(limits.noticeMs), () => {
+      if (this.#watch?.process.isAlive && !rng.chance(limits.leaveChance)) this.#watch.poll();
       else {
         this.#watch?.cancel();
-        const { process } = dice.pick(servers());
+        const { process } = rng.pick(servers());
         this.#watch = process && this.#open(process);
       }
       this.start();
@@ -79,17 +79,17 @@ export class ChangeWatcher {
   }
 
   #open(process: RunningProcess): ServedWatch {
-    const { world, dice } = this.#options;
-    const { unreadMax, readMeanMs, pausesAfterMs } = dice.pick(readers);
+    const { world, rng } = this.#options;
+    const { unreadMax, readMeanMs, pausesAfterMs } = rng.pick(readers);
     const request = new mokv.v1.WatchRequest({ ...this.#request, ...this.#start() });
     const { scheduler } = world;
     let readAtMs = 0;
     let pauseAtMs = scheduler.now + pausesAfterMs;
     /** Deliver server messages in order, and only while this watch is still the active one. */
     const arrive = (work: () => void): void => {
-      readAtMs = Math.max(readAtMs, scheduler.now) + dice.exponential(readMeanMs);
+      readAtMs = Math.max(readAtMs, scheduler.now) + rng.exponential(readMeanMs);
       if (readAtMs >= pauseAtMs) {
-        readAtMs += dice.magnitude(limits.pauseMsMin, limits.pauseMsMax);
+        readAtMs += rng.magnitude(limits.pauseMsMin, limits.pauseMsMax);
         pauseAtMs = readAtMs + pausesAfterMs;
       }
       scheduler.after(readAtMs - scheduler.now, () => this.#watch === watch && work());
@@ -109,15 +109,15 @@ export class ChangeWatcher {
   }
 
   #start(): mokv.v1.IWatchRequest {
-    const { dice, watch } = this.#options;
-    if (this.#revision !== undefined && dice.chance(0.8))
+    const { rng, watch } = this.#options;
+    if (this.#revision !== undefined && rng.chance(0.8))
       return { fromRevision: this.#revision + 1 };
     this.#revision = undefined;
     this.#last = undefined;
     const { revision } = watch.committedLog.history;
-    const past = revision - Math.floor(dice.magnitude(1, limits.pastRevisionsMax));
-    const future = revision + dice.integer(1, limits.futureRevisionsMax);
-    return dice.pick([
+    const past = revision - Math.floor(rng.magnitude(1, limits.pastRevisionsMax));
+    const future = revision + rng.integer(1, limits.futureRevisionsMax);
+    return rng.pick([
       { fromRevision: Math.max(past, 1) },
       { fromRevision: future },
       { initial: true },

@@ -1,14 +1,14 @@
 import type { CommandOutcome } from '../../../src/node/kv/commands/command.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import { Violation } from '../checkers/violation.ts';
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 import type { Answer, Call, History, Operation } from '../history.ts';
 import type { RunningProcess, SimMachine, World } from '../world.ts';
-import { answerOfError, get, itemOf, keyOf, leaderOf, onlyOnce } from './answers.ts';
+import { answerOfError, createResponseGuard, get, itemOf, keyOf, leaderOf } from './answers.ts';
 
 export interface ClientOptions {
   readonly number: number;
-  readonly dice: Dice;
+  readonly rng: Rng;
   readonly history: History;
   readonly world: World;
   readonly watch: ClusterObserver;
@@ -51,34 +51,34 @@ export class Client {
   }
 
   #thinkThenCall(): void {
-    const { world, dice } = this.#options;
+    const { world, rng } = this.#options;
     const { thinkMeanMs } = world.profile.workload;
-    world.scheduler.after(dice.exponential(thinkMeanMs), () => {
+    world.scheduler.after(rng.exponential(thinkMeanMs), () => {
       if (!this.#isStopped) this.#invoke(this.#nextCall(), () => this.#thinkThenCall());
     });
   }
 
   #nextCall(): PlainCall {
-    const { dice, world } = this.#options;
+    const { rng, world } = this.#options;
     const { keys, reads, deletes } = world.profile.workload;
     // Half of the operations use the same key.
-    const number = dice.chance(0.5) ? 0 : dice.integer(0, keys - 1);
+    const number = rng.chance(0.5) ? 0 : rng.integer(0, keys - 1);
     const key = `k${number}`;
-    if (dice.chance(reads)) return { type: 'get', key };
+    if (rng.chance(reads)) return { type: 'get', key };
     // Even keys are never deleted, so that their histories can be checked in O(n log n).
-    if (number % 2 === 1 && dice.chance(deletes * 3)) return { type: 'delete', key };
+    if (number % 2 === 1 && rng.chance(deletes * 3)) return { type: 'delete', key };
     return this.#set(key);
   }
 
   #set(key: string): PlainCall {
-    const { dice, world, number } = this.#options;
+    const { rng, world, number } = this.#options;
     this.#values += 1;
-    const length = dice.chance(0.1) ? dice.integer(0, world.profile.workload.valueBytesMax) : 0;
+    const length = rng.chance(0.1) ? rng.integer(0, world.profile.workload.valueBytesMax) : 0;
     return { type: 'set', key, value: `${number}:${this.#values}:`.padEnd(length, 'x') };
   }
 
   #invoke(call: PlainCall, then: () => void): void {
-    const { history, world, dice, number } = this.#options;
+    const { history, world, rng, number } = this.#options;
     const machine = this.#chooseServer();
     const operation = history.invoke(number, machine.id, call);
     const { scheduler } = world;
@@ -92,13 +92,13 @@ export class Client {
       then();
     };
     const answerLater = (answer: Answer): void => {
-      scheduler.after(dice.exponential(limits.latencyMeanMs), () => settle(answer));
+      scheduler.after(rng.exponential(limits.latencyMeanMs), () => settle(answer));
     };
     const deadline = scheduler.after(world.profile.workload.timeoutMs, () => {
       world.marks.hit('deadlineOfClient');
       settle({ type: 'unknown' });
     });
-    scheduler.after(dice.exponential(limits.latencyMeanMs), () => {
+    scheduler.after(rng.exponential(limits.latencyMeanMs), () => {
       const { process } = machine;
       if (process === undefined) answerLater({ type: 'notApplied' });
       else process.run(() => this.#serve(process, call, answerLater));
@@ -106,15 +106,15 @@ export class Client {
   }
 
   #chooseServer(): SimMachine {
-    const { dice, servers } = this.#options;
+    const { rng, servers } = this.#options;
     const known = servers();
     const hinted = known.find(({ id }) => id === this.#leaderHint);
-    return hinted !== undefined && dice.chance(0.7) ? hinted : dice.pick(known);
+    return hinted !== undefined && rng.chance(0.7) ? hinted : rng.pick(known);
   }
 
   /** Executes the call on the node, as the gRPC services do. */
   #serve(process: RunningProcess, call: PlainCall, answer: (answer: Answer) => void): void {
-    const once = onlyOnce(process);
+    const once = createResponseGuard(process);
     const key = keyOf(call.key);
     switch (call.type) {
       case 'get':
@@ -164,7 +164,7 @@ export class Client {
 
   #answered(index: number): void {
     const { watch } = this.#options;
-    watch.answeredIndex = Math.max(watch.answeredIndex, index);
+    watch.acknowledgedIndex = Math.max(watch.acknowledgedIndex, index);
   }
 
   #failure(error: Error): Answer {

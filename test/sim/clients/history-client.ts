@@ -11,7 +11,7 @@ const limits = {
   floodMeanMs: 15_000,
   roundMeanMs: 30,
   compactMeanMs: 3000,
-  keptRevisionsMax: 300,
+  retainedRevisionsMax: 300,
 } as const;
 
 const key = keyOf(`${unrecordedPrefix}+`);
@@ -46,8 +46,8 @@ export class HistoryClient {
   }
 
   #compact(): void {
-    const { dice, watch } = this.#options;
-    const kept = Math.floor(dice.magnitude(1, limits.keptRevisionsMax));
+    const { rng, watch } = this.#options;
+    const kept = Math.floor(rng.magnitude(1, limits.retainedRevisionsMax));
     const revision = watch.committedLog.history.revision - kept;
     if (revision > 0) this.#propose({ type: 'compact', revision });
     this.#after(limits.compactMeanMs, () => this.#compact());
@@ -59,8 +59,8 @@ export class HistoryClient {
   }
 
   #after(meanMs: number, work: () => void): void {
-    const { world, dice } = this.#options;
-    world.scheduler.after(dice.exponential(meanMs), () => {
+    const { world, rng } = this.#options;
+    world.scheduler.after(rng.exponential(meanMs), () => {
       if (!this.#isStopped) work();
     });
   }

@@ -5,7 +5,7 @@ import type { RunningProcess } from '../world.ts';
 import { keyOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';
 
-type LivenessWriterOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch'>;
+type LivenessWriterOptions = Pick<ClientOptions, 'rng' | 'world' | 'watch'>;
 
 interface OpenWrite {
   readonly value: Buffer;
@@ -69,11 +69,11 @@ export class LivenessWriter {
   }
 
   #thinkThenWrite(): void {
-    const { world, dice } = this.#options;
+    const { world, rng } = this.#options;
     const { scheduler, profile } = world;
-    scheduler.after(dice.exponential(profile.settings.electionTimeoutMs / 2), () => {
+    scheduler.after(rng.exponential(profile.settings.electionTimeoutMs / 2), () => {
       if (this.successes >= this.#successesMax) return;
-      const value = Buffer.alloc(dice.chance(0.5) ? packetBytesMax : 10);
+      const value = Buffer.alloc(rng.chance(0.5) ? packetBytesMax : 10);
       this.#open = { value, sinceMs: scheduler.now, mayBeThrottled: false };
       this.retry();
     });

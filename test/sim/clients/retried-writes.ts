@@ -1,6 +1,6 @@
 import type { Command } from '../../../src/node/kv/commands/command.ts';
 import type { Condition } from '../../../src/node/kv/commands/condition.ts';
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 import type { Answer, Call, Expected } from '../history.ts';
 import type { Profile } from '../profile.ts';
 import { keyOf } from './answers.ts';
@@ -25,25 +25,25 @@ interface RetriedWrite {
 
 /** Chooses the next write of a retrying client. */
 export class RetriedWrites {
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #profile: Profile;
   /** The last observed state of each compare-and-set key. */
   readonly #seen = new Map<string, Expected>();
   #leaseId: number | undefined;
 
-  constructor(dice: Dice, profile: Profile) {
-    this.#dice = dice;
+  constructor(rng: Rng, profile: Profile) {
+    this.#rng = rng;
     this.#profile = profile;
   }
 
   /** @param value must not be used by any other write */
   next(value: string): RetriedWrite {
-    const dice = this.#dice;
-    if (dice.chance(0.2)) return { command: unrecordedCommand(dice, value), call: undefined };
-    if (dice.chance(0.4)) return this.#compareAndSet(dice.pick(comparedKeys), value);
+    const rng = this.#rng;
+    if (rng.chance(0.2)) return { command: unrecordedCommand(rng, value), call: undefined };
+    if (rng.chance(0.4)) return this.#compareAndSet(rng.pick(comparedKeys), value);
     const bytes = Buffer.from(value, 'latin1');
-    if (this.#profile.sessions.expiring && dice.chance(0.4)) {
-      const key = dice.pick(expiringKeys);
+    if (this.#profile.sessions.expiring && rng.chance(0.4)) {
+      const key = rng.pick(expiringKeys);
       const command = {
         type: 'set',
         key: keyOf(key),
@@ -52,9 +52,9 @@ export class RetriedWrites {
       } as const;
       return { command, call: { type: 'set', key, value, ends: true } };
     }
-    const number = dice.integer(0, this.#profile.workload.keys - 1);
+    const number = rng.integer(0, this.#profile.workload.keys - 1);
     const key = `k${number}`;
-    if (number % 2 === 1 && dice.chance(0.3)) {
+    if (number % 2 === 1 && rng.chance(0.3)) {
       return { command: { type: 'delete', key: keyOf(key) }, call: { type: 'delete', key } };
     }
     const command = { type: 'set', key: keyOf(key), value: bytes } as const;
@@ -73,7 +73,7 @@ export class RetriedWrites {
   }
 
   nextLeaseMs(): number {
-    return Math.round(this.#dice.magnitude(100, limits.ttlMsMax));
+    return Math.round(this.#rng.magnitude(100, limits.ttlMsMax));
   }
 
   /** Records a granted lease, which some later writes will use. */
@@ -91,8 +91,8 @@ export class RetriedWrites {
   }
 
   #nextExpiry(): { readonly leaseId: number } | { readonly ttlMs: number } {
-    const leaseId = this.#dice.chance(0.3) ? this.#leaseId : undefined;
+    const leaseId = this.#rng.chance(0.3) ? this.#leaseId : undefined;
     if (leaseId !== undefined) return { leaseId };
-    return { ttlMs: Math.round(this.#dice.magnitude(20, limits.ttlMsMax)) };
+    return { ttlMs: Math.round(this.#rng.magnitude(20, limits.ttlMsMax)) };
   }
 }

@@ -6,7 +6,7 @@ import { Violation } from '../checkers/violation.ts';
 import type { Answer, Operation } from '../history.ts';
 import type { Event } from '../scheduler.ts';
 import type { RunningProcess, SimMachine } from '../world.ts';
-import { answerOfError, leaderOf, onlyOnce } from './answers.ts';
+import { answerOfError, createResponseGuard, leaderOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';
 import { RetriedWrites } from './retried-writes.ts';
 import { retentionCommand } from './unrecorded-command.ts';
@@ -15,15 +15,15 @@ const limits = {
   /** Mean one-way latency between client and server. */
   latencyMeanMs: 0.3,
   /** Probability that a call is delayed so long that its retries overtake it. */
-  strayChance: 0.03,
-  strayMsMax: 8000,
+  delayedChance: 0.03,
+  delayedMsMax: 8000,
   /** Probability that a response is lost even though the write took effect. */
-  lostAnswerChance: 0.15,
+  lostResponseChance: 0.15,
   pauseMsMax: 2000,
   attemptsMax: 6,
   /** Maximum number of requests deferred for a later retry while the client moves on. */
-  asideMax: 3,
-  asideMsMax: 15_000,
+  deferredMax: 3,
+  deferredMsMax: 15_000,
 } as const;
 
 /** The state of one request across all its attempts. */
@@ -34,7 +34,7 @@ interface Request {
   readonly key: RequestKey;
   attempts: number;
   mayBeApplied: boolean;
-  isAside: boolean;
+  isDeferred: boolean;
   isSettled: boolean;
 }
 
@@ -54,7 +54,7 @@ export class RetryingClient {
   constructor(options: ClientOptions) {
     this.#options = options;
     this.#name = `r${options.number}`;
-    this.#writes = new RetriedWrites(options.dice, options.world.profile);
+    this.#writes = new RetriedWrites(options.rng, options.world.profile);
     this.#thinkThenCall();
   }
 
@@ -64,13 +64,13 @@ export class RetryingClient {
 
   #thinkThenCall(): void {
     const { thinkMeanMs } = this.#options.world.profile.workload;
-    this.#after(this.#options.dice.exponential(thinkMeanMs), () => this.#begin());
+    this.#after(this.#options.rng.exponential(thinkMeanMs), () => this.#begin());
   }
 
   #begin(): void {
-    const { history, number, dice, world } = this.#options;
-    if (world.profile.sessions.expiring && dice.chance(0.05)) this.#grantLease();
-    if (dice.chance(0.05)) this.#sendOnce(retentionCommand(dice));
+    const { history, number, rng, world } = this.#options;
+    if (world.profile.sessions.expiring && rng.chance(0.05)) this.#grantLease();
+    if (rng.chance(0.05)) this.#sendOnce(retentionCommand(rng));
     // Several clients race to update each version of the user list, and only one wins.
     if (this.#sequence % 16 === 15) this.#sendOnce(setUser(this.#sequence >> 5, this.#name));
     this.#sequence += 1;
@@ -84,7 +84,7 @@ export class RetryingClient {
       key: { client: byteStringOfText(this.#name), sequence, firstOpen },
       attempts: 0,
       mayBeApplied: false,
-      isAside: false,
+      isDeferred: false,
       isSettled: false,
     };
     this.#open.add(request);
@@ -92,7 +92,7 @@ export class RetryingClient {
   }
 
   #attempt(request: Request, machine: SimMachine): void {
-    const { dice, world } = this.#options;
+    const { rng, world } = this.#options;
     request.attempts += 1;
     let isOpen = true;
     const settle = (answer: Answer): void => {
@@ -105,14 +105,14 @@ export class RetryingClient {
       world.marks.hit('deadlineOfClient');
       settle({ type: 'unknown' });
     });
-    const isStray = dice.chance(limits.strayChance);
+    const isStray = rng.chance(limits.delayedChance);
     const latencyMs = isStray
-      ? dice.between(0, limits.strayMsMax)
-      : dice.exponential(limits.latencyMeanMs);
+      ? rng.between(0, limits.delayedMsMax)
+      : rng.exponential(limits.latencyMeanMs);
     this.#after(latencyMs, () => {
       const answer = (given: Answer): void => {
-        const isLost = dice.chance(limits.lostAnswerChance);
-        this.#after(dice.exponential(limits.latencyMeanMs), () => {
+        const isLost = rng.chance(limits.lostResponseChance);
+        this.#after(rng.exponential(limits.latencyMeanMs), () => {
           settle(isLost ? { type: 'unknown' } : given);
         });
       };
@@ -123,7 +123,7 @@ export class RetryingClient {
   }
 
   #serve(process: RunningProcess, request: Request, answer: (answer: Answer) => void): void {
-    const once = onlyOnce(process);
+    const once = createResponseGuard(process);
     const { command, key } = request;
     // The request may have been in flight, or queued in a paused process, when the run ended.
     if (this.#isStopped) return;
@@ -140,7 +140,10 @@ export class RetryingClient {
         if (outcome === undefined) throw new Violation('I5', 'got neither an error nor an outcome');
         const { watch } = this.#options;
         this.#leaderHint = process.machine.id;
-        watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.summary.appliedIndex);
+        watch.acknowledgedIndex = Math.max(
+          watch.acknowledgedIndex,
+          process.replica.summary.appliedIndex,
+        );
         watch.committedLog.requests.answered(process.machine.id, key, outcome);
         answer(this.#answerOf(request, outcome));
       },
@@ -186,13 +189,13 @@ export class RetryingClient {
   }
 
   #retry(request: Request): void {
-    const { dice } = this.#options;
+    const { rng } = this.#options;
     if (request.attempts < limits.attemptsMax) {
-      this.#attemptLater(request, dice.magnitude(1, limits.pauseMsMax));
-    } else if (!request.isAside && this.#asideCount < limits.asideMax && dice.chance(0.5)) {
-      request.isAside = true;
+      this.#attemptLater(request, rng.magnitude(1, limits.pauseMsMax));
+    } else if (!request.isDeferred && this.#deferredCount < limits.deferredMax && rng.chance(0.5)) {
+      request.isDeferred = true;
       request.attempts = 0;
-      this.#attemptLater(request, dice.magnitude(500, limits.asideMsMax));
+      this.#attemptLater(request, rng.magnitude(500, limits.deferredMsMax));
       this.#thinkThenCall();
     } else {
       this.#settle(request, { type: request.mayBeApplied ? 'unknown' : 'notApplied' });
@@ -209,7 +212,7 @@ export class RetryingClient {
       onAnswer(operation, answer);
       this.#writes.learn(operation.call, answer);
     }
-    if (!request.isAside) this.#thinkThenCall();
+    if (!request.isDeferred) this.#thinkThenCall();
   }
 
   #grantLease(): void {
@@ -228,8 +231,8 @@ export class RetryingClient {
     });
   }
 
-  get #asideCount(): number {
-    return [...this.#open].filter(({ isAside }) => isAside).length;
+  get #deferredCount(): number {
+    return [...this.#open].filter(({ isDeferred }) => isDeferred).length;
   }
 
   #attemptLater(request: Request, delayMs: number): void {
@@ -237,10 +240,10 @@ export class RetryingClient {
   }
 
   #chooseServer(): SimMachine {
-    const { dice, servers } = this.#options;
+    const { rng, servers } = this.#options;
     const known = servers();
     const hinted = known.find(({ id }) => id === this.#leaderHint);
-    return hinted !== undefined && dice.chance(0.7) ? hinted : dice.pick(known);
+    return hinted !== undefined && rng.chance(0.7) ? hinted : rng.pick(known);
   }
 
   #after(delayMs: number, work: () => void): Event {

@@ -19,7 +19,7 @@ const { Kind } = mokv.v1.WatchResponse;
 
 const limits = {
   /** Mirrors the limit in src/node/server/watch/watch-hub.ts. Used only for a coverage mark. */
-  eventsAtOnceMax: 2048,
+  eventsPerSendMax: 2048,
   /** Long enough for several event loop iterations. */
   turnsMs: 100,
 } as const;
@@ -57,7 +57,7 @@ export class ServedWatch {
   readonly #connection: Connection;
   readonly #call: WatchCall;
   /** The highest revision that clients had observed when the call started. */
-  readonly #answeredRevision: number;
+  readonly #acknowledgedRevision: number;
   /** Undefined until the watch's start revision is known. */
   #changes: ChangeStream | undefined;
   /** The node's revision and snapshot index when the watch was created. */
@@ -75,7 +75,8 @@ export class ServedWatch {
     this.#options = options;
     this.#caller = caller;
     this.#name = `watcher ${number} on ${process.machine.id}`;
-    this.#answeredRevision = watch.committedLog.history.revisionAt(watch.answeredIndex) ?? 0;
+    this.#acknowledgedRevision =
+      watch.committedLog.history.revisionAt(watch.acknowledgedIndex) ?? 0;
     this.#roomSinceMs = world.scheduler.now;
     if (request.fromRevision > 0) this.#changes = this.#changesAfter(request.fromRevision - 1);
     this.#connection = new Connection(caller.unreadMax, (bytes, read) => this.#sent(bytes, read));
@@ -159,10 +160,10 @@ export class ServedWatch {
     const { world, watch } = this.#options;
     const { process } = this;
     check(
-      this.#changes !== undefined || revision >= this.#answeredRevision,
+      this.#changes !== undefined || revision >= this.#acknowledgedRevision,
       'I17',
       () =>
-        `${this.#name} started at revision ${revision}, but ${this.#answeredRevision} was already acknowledged`,
+        `${this.#name} started at revision ${revision}, but ${this.#acknowledgedRevision} was already acknowledged`,
     );
     this.#changes ??= this.#changesAfter(revision);
     const { snapshotIndex } = watch.viewOf(process);
@@ -189,7 +190,7 @@ export class ServedWatch {
     const { process } = this;
     const { history } = watch.committedLog;
     const isLarge = (at: number): boolean =>
-      (history.changeAt(at)?.events.length ?? 0) > limits.eventsAtOnceMax;
+      (history.changeAt(at)?.events.length ?? 0) > limits.eventsPerSendMax;
     if (partial) marks.hit('watchedRevisionInParts');
     if (events.some(({ expired }) => expired)) marks.hit('watchedKeyExpired');
     if (this.#created === undefined || revision <= this.#created.revision) return;
@@ -218,8 +219,8 @@ export class ServedWatch {
     if (error.code === 'COMPACTED') {
       const { snapshotIndex } = watch.viewOf(process);
       const { appliedIndex } = process.replica.summary;
-      this.#changes?.compacted(watch.committedLog.forgottenRevision(appliedIndex, snapshotIndex));
-      world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRefusedAsCompacted');
+      this.#changes?.compacted(watch.committedLog.compactableRevision(appliedIndex, snapshotIndex));
+      world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRejectedAsCompacted');
     } else if (!this.#wasBehind) {
       watch.lags.checkWatchDisruption(
         process,
@@ -227,7 +228,7 @@ export class ServedWatch {
       );
     }
     if (error.metadata.reason === 'behind')
-      world.marks.hit(this.#created ? 'watchEndedAsBehind' : 'watchRefusedAsBehind');
+      world.marks.hit(this.#created ? 'watchEndedAsBehind' : 'watchRejectedAsBehind');
     this.#caller.ended(error);
   }
 }

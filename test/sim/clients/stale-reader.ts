@@ -4,7 +4,7 @@ import type { RunningProcess } from '../world.ts';
 import { get, itemOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';
 
-type StaleReaderOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch' | 'servers'>;
+type StaleReaderOptions = Pick<ClientOptions, 'rng' | 'world' | 'watch' | 'servers'>;
 
 /** Issues stale reads against random nodes. */
 export class StaleReader {
@@ -22,10 +22,10 @@ export class StaleReader {
   }
 
   #readLater(): void {
-    const { world, dice, servers } = this.#options;
-    world.scheduler.after(dice.exponential(world.profile.workload.thinkMeanMs), () => {
+    const { world, rng, servers } = this.#options;
+    world.scheduler.after(rng.exponential(world.profile.workload.thinkMeanMs), () => {
       if (this.#isStopped) return;
-      const { process } = dice.pick(servers());
+      const { process } = rng.pick(servers());
       const key = this.#nextKey();
       process?.run(() => this.#read(process, key));
       this.#readLater();
@@ -33,22 +33,22 @@ export class StaleReader {
   }
 
   #nextKey(): string {
-    const { dice, world } = this.#options;
-    const kinds = [`k${dice.integer(0, world.profile.workload.keys - 1)}`, 'c0', 't0', 'x0'];
-    return dice.pick(kinds);
+    const { rng, world } = this.#options;
+    const kinds = [`k${rng.integer(0, world.profile.workload.keys - 1)}`, 'c0', 't0', 'x0'];
+    return rng.pick(kinds);
   }
 
   #read(process: RunningProcess, key: string): void {
     const { world, watch } = this.#options;
     const { appliedIndex, revision } = process.replica.summary;
     const { hasCaughtUp } = process;
-    const { leaderSignMs, answeredAtStart } = watch.viewOf(process);
+    const { leaderContactMs, acknowledgedAtStart } = watch.viewOf(process);
     // Until the node has caught up, the reported age is based on wall clocks, which are unreliable in the simulation.
     const hasAge = hasCaughtUp && !watch.leads(process);
-    const silenceMs = hasAge ? process.machine.clock.now() - leaderSignMs : 0;
+    const silenceMs = hasAge ? process.machine.clock.now() - leaderContactMs : 0;
     get(process, { key, consistency: api.Consistency.CONSISTENCY_STALE }, (error, found) => {
       if (error !== undefined) {
-        world.marks.hit('staleReadRefused');
+        world.marks.hit('staleReadRejected');
         return;
       }
       if (appliedIndex < watch.commits.index) world.marks.hit('staleReadBehindLeader');
@@ -59,7 +59,7 @@ export class StaleReader {
         item: itemOf(found),
         ageMs: found === undefined ? silenceMs : (found.ageMs ?? 0),
         silenceMs,
-        floor: hasCaughtUp ? answeredAtStart : 0,
+        floor: hasCaughtUp ? acknowledgedAtStart : 0,
       });
     });
   }

@@ -2,7 +2,7 @@ import { mokv } from '../../../src/api/gen/messages.js';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import { rangeOfKey, rangeOfPrefix } from '../../../src/node/kv/key-range.ts';
 import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { keyOf } from './answers.ts';
 
@@ -14,43 +14,43 @@ const limits = { keysMax: 5, operationsMax: 4 } as const;
  * Generates transactions, range deletes, touches and increments on a few dedicated keys. They are not recorded in the
  * history, but nodes, snapshots and watchers must still agree with the log, and each must be applied once.
  */
-export function unrecordedCommand(dice: Dice, value: string): Command {
-  if (dice.chance(0.3)) {
-    const increment = BigInt(dice.integer(-5, 9));
+export function unrecordedCommand(rng: Rng, value: string): Command {
+  if (rng.chance(0.3)) {
+    const increment = BigInt(rng.integer(-5, 9));
     return { type: 'set', key: keyOf(`${unrecordedPrefix}n`), value: Buffer.alloc(0), increment };
   }
-  if (dice.chance(0.2)) return deleteRange(dice);
-  if (dice.chance(0.2)) return { type: 'touch', key: nextKey(dice), ttlMs: 0 };
-  const version = dice.integer(0, 3);
+  if (rng.chance(0.2)) return deleteRange(rng);
+  if (rng.chance(0.2)) return { type: 'touch', key: nextKey(rng), ttlMs: 0 };
+  const version = rng.integer(0, 3);
   return {
     type: 'txn',
-    compares: [{ key: nextKey(dice), relation: dice.pick([EQUAL, LESS, GREATER]), version }],
-    success: operations(dice, `${value}a`),
-    failure: operations(dice, `${value}b`),
+    compares: [{ key: nextKey(rng), relation: rng.pick([EQUAL, LESS, GREATER]), version }],
+    success: operations(rng, `${value}a`),
+    failure: operations(rng, `${value}b`),
   };
 }
 
 /** Generates a command that sets or removes a retention rule, or purges retained versions. */
-export function retentionCommand(dice: Dice): Command {
-  const prefix = keyOf(dice.pick(['k', 'k1', 't', `${unrecordedPrefix}1`, `${unrecordedPrefix}n`]));
-  if (dice.chance(0.1)) return { type: 'purge', ...dice.pick([rangeOfKey, rangeOfPrefix])(prefix) };
+export function retentionCommand(rng: Rng): Command {
+  const prefix = keyOf(rng.pick(['k', 'k1', 't', `${unrecordedPrefix}1`, `${unrecordedPrefix}n`]));
+  if (rng.chance(0.1)) return { type: 'purge', ...rng.pick([rangeOfKey, rangeOfPrefix])(prefix) };
   // Versions age out soon after the last write, so the cluster is idle when the run ends.
   return {
     type: 'setRetention',
     prefix,
-    versions: dice.integer(0, 4),
-    deletedMs: dice.integer(1, 500),
+    versions: rng.integer(0, 4),
+    deletedMs: rng.integer(1, 500),
   };
 }
 
-function operations(dice: Dice, value: string): readonly TransactionOperation[] {
-  const count = dice.integer(0, limits.operationsMax);
-  return Array.from({ length: count }, (_, position) => operation(dice, `${value}${position}`));
+function operations(rng: Rng, value: string): readonly TransactionOperation[] {
+  const count = rng.integer(0, limits.operationsMax);
+  return Array.from({ length: count }, (_, position) => operation(rng, `${value}${position}`));
 }
 
-function operation(dice: Dice, value: string): TransactionOperation {
-  const key = nextKey(dice);
-  switch (dice.pick(['set', 'set', 'get', 'delete', 'deleteRange'] as const)) {
+function operation(rng: Rng, value: string): TransactionOperation {
+  const key = nextKey(rng);
+  switch (rng.pick(['set', 'set', 'get', 'delete', 'deleteRange'] as const)) {
     case 'set':
       return { type: 'set', key, value: Buffer.from(value, 'latin1'), returnPrevious: true };
     case 'get':
@@ -58,19 +58,19 @@ function operation(dice: Dice, value: string): TransactionOperation {
     case 'delete':
       return { type: 'delete', key };
     case 'deleteRange':
-      return deleteRange(dice);
+      return deleteRange(rng);
   }
 }
 
-function deleteRange(dice: Dice): TransactionOperation & { type: 'deleteRange' } {
-  const start = nextKey(dice);
+function deleteRange(rng: Rng): TransactionOperation & { type: 'deleteRange' } {
+  const start = nextKey(rng);
   return {
     type: 'deleteRange',
     start,
-    end: dice.chance(0.5) ? nextKey(dice) : (`${start}~` as ByteString),
+    end: rng.chance(0.5) ? nextKey(rng) : (`${start}~` as ByteString),
   };
 }
 
-function nextKey(dice: Dice): ByteString {
-  return keyOf(`${unrecordedPrefix}${dice.integer(0, limits.keysMax - 1)}`);
+function nextKey(rng: Rng): ByteString {
+  return keyOf(`${unrecordedPrefix}${rng.integer(0, limits.keysMax - 1)}`);
 }

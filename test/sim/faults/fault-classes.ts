@@ -1,5 +1,5 @@
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 import type {
   CrashPoint,
   DiskFailure,
@@ -12,210 +12,210 @@ import type {
 /** A generator for one kind of fault. `everyMs` is the mean interval between faults at full intensity. */
 interface FaultClass {
   readonly everyMs: number;
-  draw(dice: Dice): Fault;
+  draw(rng: Rng): Fault;
 }
 
 /** The kinds of faults that each seed turns on or off (swarm testing). */
 export const faultClasses = {
   partition: { everyMs: 6000, draw: partition },
   shortPartition: { everyMs: 1500, draw: shortPartition },
-  isolateLeader: { everyMs: 5000, draw: (dice) => cut('isolateLeader', dice) },
+  isolateLeader: { everyMs: 5000, draw: (rng) => cut('isolateLeader', rng) },
   flapping: {
     everyMs: 15_000,
-    draw: (dice) => ({
-      ...cut(dice.pick(shapes), dice),
+    draw: (rng) => ({
+      ...cut(rng.pick(shapes), rng),
       type: 'flapping',
-      periodMs: dice.magnitude(10, 500),
+      periodMs: rng.magnitude(10, 500),
     }),
   },
   swizzle: {
     everyMs: 15_000,
-    draw: (dice) => ({ type: 'swizzle', place: dice.random(), forMs: dice.magnitude(500, 6000) }),
+    draw: (rng) => ({ type: 'swizzle', place: rng.random(), forMs: rng.magnitude(500, 6000) }),
   },
   clog: {
     everyMs: 3000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'clog',
-      from: dice.random(),
-      to: dice.random(),
-      forMs: dice.magnitude(50, 5000),
+      from: rng.random(),
+      to: rng.random(),
+      forMs: rng.magnitude(50, 5000),
     }),
   },
-  breaks: { everyMs: 8000, draw: (dice) => bad({ breakChance: dice.magnitude(0.005, 0.3) }, dice) },
-  stalls: { everyMs: 8000, draw: (dice) => bad({ stallChance: dice.magnitude(0.005, 0.2) }, dice) },
+  breaks: { everyMs: 8000, draw: (rng) => bad({ breakChance: rng.magnitude(0.005, 0.3) }, rng) },
+  stalls: { everyMs: 8000, draw: (rng) => bad({ stallChance: rng.magnitude(0.005, 0.2) }, rng) },
   truncation: {
     everyMs: 10_000,
-    draw: (dice) => bad({ truncateChance: dice.magnitude(0.005, 0.2) }, dice),
+    draw: (rng) => bad({ truncateChance: rng.magnitude(0.005, 0.2) }, rng),
   },
-  replay: { everyMs: 8000, draw: (dice) => bad({ replayChance: dice.magnitude(0.01, 0.5) }, dice) },
+  replay: { everyMs: 8000, draw: (rng) => bad({ replayChance: rng.magnitude(0.01, 0.5) }, rng) },
   delay: {
     everyMs: 8000,
-    draw: (dice) =>
+    draw: (rng) =>
       bad(
         {
-          delayMeanMs: dice.magnitude(2, 100),
-          delayPeakMs: dice.magnitude(50, 2000),
-          delayPeakChance: dice.magnitude(0.001, 0.1),
+          delayMeanMs: rng.magnitude(2, 100),
+          delayPeakMs: rng.magnitude(50, 2000),
+          delayPeakChance: rng.magnitude(0.001, 0.1),
         },
-        dice,
+        rng,
       ),
   },
   dropConnections: {
     everyMs: 4000,
-    draw: (dice) => ({ type: 'dropConnections', victim: anyone(dice) }),
+    draw: (rng) => ({ type: 'dropConnections', victim: anyone(rng) }),
   },
   crash: {
     everyMs: 5000,
-    draw: (dice) => ({ type: 'crash', victim: anyone(dice), downMs: down(dice) }),
+    draw: (rng) => ({ type: 'crash', victim: anyone(rng), downMs: down(rng) }),
   },
   crashLeader: {
     everyMs: 6000,
-    draw: (dice) => ({ type: 'crash', victim: leader(dice), downMs: down(dice) }),
+    draw: (rng) => ({ type: 'crash', victim: leader(rng), downMs: down(rng) }),
   },
   fastLeaderCrash: {
     everyMs: 1500,
-    draw: (dice) => ({ type: 'crash', victim: leader(dice), downMs: dice.magnitude(1, 200) }),
+    draw: (rng) => ({ type: 'crash', victim: leader(rng), downMs: rng.magnitude(1, 200) }),
   },
   crashLoop: {
     everyMs: 20_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'crashLoop',
-      victim: anyone(dice),
-      times: dice.integer(2, 8),
-      upMs: dice.magnitude(5, 1500),
+      victim: anyone(rng),
+      times: rng.integer(2, 8),
+      upMs: rng.magnitude(5, 1500),
     }),
   },
-  crashAll: { everyMs: 20_000, draw: (dice) => ({ type: 'crashAll', downMs: down(dice) }) },
-  crashAt: { everyMs: 3000, draw: (dice) => crashAt(dice.pick(crashPoints), dice) },
-  crashInSync: { everyMs: 1500, draw: (dice) => crashAt('whileSyncingLog', dice) },
-  pause: { everyMs: 6000, draw: (dice) => pause(anyone(dice), dice) },
-  pauseLeader: { everyMs: 6000, draw: (dice) => pause(leader(dice), dice) },
+  crashAll: { everyMs: 20_000, draw: (rng) => ({ type: 'crashAll', downMs: down(rng) }) },
+  crashAt: { everyMs: 3000, draw: (rng) => crashAt(rng.pick(crashPoints), rng) },
+  crashInSync: { everyMs: 1500, draw: (rng) => crashAt('whileSyncingLog', rng) },
+  pause: { everyMs: 6000, draw: (rng) => pause(anyone(rng), rng) },
+  pauseLeader: { everyMs: 6000, draw: (rng) => pause(leader(rng), rng) },
   stutter: {
     everyMs: 15_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'stutter',
-      victim: anyone(dice),
-      forMs: dice.magnitude(500, 10_000),
-      stallMs: dice.magnitude(5, 400),
+      victim: anyone(rng),
+      forMs: rng.magnitude(500, 10_000),
+      stallMs: rng.magnitude(5, 400),
     }),
   },
   lateTimers: {
     everyMs: 10_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'lateTimers',
-      victim: anyone(dice),
-      lateMs: dice.magnitude(20, 5000),
-      forMs: dice.magnitude(500, 10_000),
+      victim: anyone(rng),
+      lateMs: rng.magnitude(20, 5000),
+      forMs: rng.magnitude(500, 10_000),
     }),
   },
   clockRate: {
     everyMs: 10_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'clockRate',
-      victim: anyone(dice),
-      rate: dice.magnitude(0.5, 2),
-      forMs: dice.magnitude(1000, 30_000),
+      victim: anyone(rng),
+      rate: rng.magnitude(0.5, 2),
+      forMs: rng.magnitude(1000, 30_000),
     }),
   },
   wallJump: {
     everyMs: 10_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'wallJump',
-      victim: anyone(dice),
-      byMs: dice.between(-288_000, 288_000),
+      victim: anyone(rng),
+      byMs: rng.between(-288_000, 288_000),
     }),
   },
-  slowDisk: { everyMs: 8000, draw: (dice) => slowDisk(dice.magnitude(500, 10_000), dice) },
-  stalledDisk: { everyMs: 12_000, draw: (dice) => stalledDisk(dice.magnitude(200, 15_000), dice) },
-  dropLarge: { everyMs: 8000, draw: (dice) => dropLarge(dice.magnitude(200, 15_000), dice) },
-  noSpace: { everyMs: 12_000, draw: (dice) => diskError('noSpace', dice) },
-  readWriteError: { everyMs: 12_000, draw: (dice) => diskError('readWriteError', dice) },
-  syncError: { everyMs: 12_000, draw: (dice) => diskError('syncError', dice) },
+  slowDisk: { everyMs: 8000, draw: (rng) => slowDisk(rng.magnitude(500, 10_000), rng) },
+  stalledDisk: { everyMs: 12_000, draw: (rng) => stalledDisk(rng.magnitude(200, 15_000), rng) },
+  dropLarge: { everyMs: 8000, draw: (rng) => dropLarge(rng.magnitude(200, 15_000), rng) },
+  noSpace: { everyMs: 12_000, draw: (rng) => diskError('noSpace', rng) },
+  readWriteError: { everyMs: 12_000, draw: (rng) => diskError('readWriteError', rng) },
+  syncError: { everyMs: 12_000, draw: (rng) => diskError('syncError', rng) },
   rot: {
     everyMs: 10_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'rot',
-      victim: anyone(dice),
-      what: dice.pick(['segment', 'segment', 'database', 'snapshot', 'highWaterMark']),
-      how: dice.pick(['flip', 'cut', 'remove']),
-      isNewest: dice.chance(0.6),
-      place: dice.random(),
+      victim: anyone(rng),
+      what: rng.pick(['segment', 'segment', 'database', 'snapshot', 'highWaterMark']),
+      how: rng.pick(['flip', 'cut', 'remove']),
+      isNewest: rng.chance(0.6),
+      place: rng.random(),
     }),
   },
-  renewLog: { everyMs: 1500, draw: (dice) => ({ type: 'renewLog', victim: anyone(dice) }) },
-  loseDisk: { everyMs: 25_000, draw: (dice) => ({ type: 'loseDisk', victim: anyone(dice) }) },
-  wipeDisk: { everyMs: 10_000, draw: (dice) => ({ type: 'wipeDisk', victim: anyone(dice) }) },
+  renewLog: { everyMs: 1500, draw: (rng) => ({ type: 'renewLog', victim: anyone(rng) }) },
+  loseDisk: { everyMs: 25_000, draw: (rng) => ({ type: 'loseDisk', victim: anyone(rng) }) },
+  wipeDisk: { everyMs: 10_000, draw: (rng) => ({ type: 'wipeDisk', victim: anyone(rng) }) },
   membership: {
     everyMs: 4000,
-    draw: (dice) => ({ type: 'membership', change: dice.pick(changes), place: dice.random() }),
+    draw: (rng) => ({ type: 'membership', change: rng.pick(changes), place: rng.random() }),
   },
   returnRemoved: {
     everyMs: 8000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'returnRemoved',
-      place: dice.random(),
-      forMs: dice.magnitude(1000, 20_000),
+      place: rng.random(),
+      forMs: rng.magnitude(1000, 20_000),
     }),
   },
   transfer: {
     everyMs: 4000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'transfer',
-      to: dice.pick(['any', 'any', 'lagging', 'nonvoter']),
-      place: dice.random(),
+      to: rng.pick(['any', 'any', 'lagging', 'nonvoter']),
+      place: rng.random(),
     }),
   },
   burst: {
     everyMs: 5000,
-    draw: (dice) => ({ type: 'burst', writes: dice.integer(5, 100), place: dice.random() }),
+    draw: (rng) => ({ type: 'burst', writes: rng.integer(5, 100), place: rng.random() }),
   },
   foundAgain: {
     everyMs: 12_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'foundAgain',
-      victim: anyone(dice),
-      forMs: dice.magnitude(100, 10_000),
+      victim: anyone(rng),
+      forMs: rng.magnitude(100, 10_000),
     }),
   },
   copyDisk: {
     everyMs: 8000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'copyDisk',
-      victim: anyone(dice),
-      forMs: dice.magnitude(500, 20_000),
+      victim: anyone(rng),
+      forMs: rng.magnitude(500, 20_000),
     }),
   },
   recover: {
     everyMs: 12_000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'recover',
-      victim: anyone(dice),
-      forMs: dice.magnitude(500, 20_000),
+      victim: anyone(rng),
+      forMs: rng.magnitude(500, 20_000),
     }),
   },
   move: {
     everyMs: 6000,
-    draw: (dice) => ({ type: 'move', victim: anyone(dice), downMs: down(dice) }),
+    draw: (rng) => ({ type: 'move', victim: anyone(rng), downMs: down(rng) }),
   },
   moveAll: {
     everyMs: 15_000,
-    draw: (dice) => ({ type: 'moveAll', downMs: down(dice), exchangeAddresses: dice.chance(0.3) }),
+    draw: (rng) => ({ type: 'moveAll', downMs: down(rng), exchangeAddresses: rng.chance(0.3) }),
   },
   install: {
     everyMs: 2000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'install',
-      victim: anyone(dice),
-      clusterVersion: dice.chance(0.8) ? clusterVersions.current : clusterVersions.first,
+      victim: anyone(rng),
+      clusterVersion: rng.chance(0.8) ? clusterVersions.current : clusterVersions.first,
     }),
   },
   earlierDisk: {
     everyMs: 2000,
-    draw: (dice) => ({
+    draw: (rng) => ({
       type: 'earlierDisk',
-      victim: anyone(dice),
-      forMs: dice.magnitude(500, 10_000),
-      isPowerCut: dice.chance(0.5),
+      victim: anyone(rng),
+      forMs: rng.magnitude(500, 10_000),
+      isPowerCut: rng.chance(0.5),
     }),
   },
 } as const satisfies Record<string, FaultClass>;
@@ -225,11 +225,11 @@ export type FaultClassName = keyof typeof faultClasses;
 export const faultClassNames = Object.keys(faultClasses) as readonly FaultClassName[];
 
 /** Generates a fault for a liveness trial. It persists until the cluster is healed. */
-export function persistentFault(dice: Dice): Fault {
+export function persistentFault(rng: Rng): Fault {
   const forMs = Number.MAX_SAFE_INTEGER;
-  if (dice.chance(0.15)) return { type: 'crash', victim: leaderOrFollower(dice), downMs: forMs };
-  if (dice.chance(0.25)) return { ...cut(dice.pick(shapes), dice), forMs };
-  return dice.pick([slowDisk, slowDisk, stalledDisk, dropLarge])(forMs, dice);
+  if (rng.chance(0.15)) return { type: 'crash', victim: leaderOrFollower(rng), downMs: forMs };
+  if (rng.chance(0.25)) return { ...cut(rng.pick(shapes), rng), forMs };
+  return rng.pick([slowDisk, slowDisk, stalledDisk, dropLarge])(forMs, rng);
 }
 
 const shapes: readonly PartitionShape[] = [
@@ -245,7 +245,7 @@ const shapes: readonly PartitionShape[] = [
 
 const crashPoints: readonly CrashPoint[] = [
   'beforeWrite',
-  'afterWriteBeforeAnswer',
+  'afterWriteBeforeResponse',
   'afterSend',
   'snapshotSaved',
   'snapshotReceived',
@@ -264,70 +264,70 @@ const changes: readonly MembershipChange[] = [
   'demoteLeader',
 ];
 
-function partition(dice: Dice): Fault {
-  return cut(dice.pick(shapes), dice);
+function partition(rng: Rng): Fault {
+  return cut(rng.pick(shapes), rng);
 }
 
-function cut(shape: PartitionShape, dice: Dice): Fault & { type: 'partition' } {
-  return { type: 'partition', shape, place: dice.random(), forMs: dice.magnitude(100, 15_000) };
+function cut(shape: PartitionShape, rng: Rng): Fault & { type: 'partition' } {
+  return { type: 'partition', shape, place: rng.random(), forMs: rng.magnitude(100, 15_000) };
 }
 
-function shortPartition(dice: Dice): Fault {
-  return { ...cut(dice.pick(shapes), dice), forMs: dice.magnitude(20, 1500) };
+function shortPartition(rng: Rng): Fault {
+  return { ...cut(rng.pick(shapes), rng), forMs: rng.magnitude(20, 1500) };
 }
 
-function bad(quality: (Fault & { type: 'badNetwork' })['quality'], dice: Dice): Fault {
-  return { type: 'badNetwork', quality, forMs: dice.magnitude(200, 20_000) };
+function bad(quality: (Fault & { type: 'badNetwork' })['quality'], rng: Rng): Fault {
+  return { type: 'badNetwork', quality, forMs: rng.magnitude(200, 20_000) };
 }
 
-function crashAt(point: CrashPoint, dice: Dice): Fault {
-  return { type: 'crashAt', victim: anyone(dice), point, downMs: down(dice) };
+function crashAt(point: CrashPoint, rng: Rng): Fault {
+  return { type: 'crashAt', victim: anyone(rng), point, downMs: down(rng) };
 }
 
-function pause(victim: Victim, dice: Dice): Fault {
-  return { type: 'pause', victim, forMs: dice.magnitude(10, 30_000) };
+function pause(victim: Victim, rng: Rng): Fault {
+  return { type: 'pause', victim, forMs: rng.magnitude(10, 30_000) };
 }
 
-function diskError(error: DiskFailure['error'], dice: Dice): Fault {
-  const of = dice.pick(['log', 'log', 'snapshot'] as const);
-  return { type: 'diskError', victim: anyone(dice), error, of };
+function diskError(error: DiskFailure['error'], rng: Rng): Fault {
+  const of = rng.pick(['log', 'log', 'snapshot'] as const);
+  return { type: 'diskError', victim: anyone(rng), error, of };
 }
 
-function slowDisk(forMs: number, dice: Dice): Fault {
-  const syncMs = Math.min(dice.magnitude(20, 8000), 5000);
-  const spread = dice.pick(['one', 'one', 'some', 'all', 'all'] as const);
-  return { type: 'slowDisk', victim: leaderOrFollower(dice), spread, syncMs, forMs };
+function slowDisk(forMs: number, rng: Rng): Fault {
+  const syncMs = Math.min(rng.magnitude(20, 8000), 5000);
+  const spread = rng.pick(['one', 'one', 'some', 'all', 'all'] as const);
+  return { type: 'slowDisk', victim: leaderOrFollower(rng), spread, syncMs, forMs };
 }
 
-function stalledDisk(forMs: number, dice: Dice): Fault {
-  const spread = dice.pick(['one', 'one', 'one', 'one', 'some', 'all'] as const);
-  return { type: 'stalledDisk', victim: leaderOrFollower(dice), spread, forMs };
+function stalledDisk(forMs: number, rng: Rng): Fault {
+  const spread = rng.pick(['one', 'one', 'one', 'one', 'some', 'all'] as const);
+  return { type: 'stalledDisk', victim: leaderOrFollower(rng), spread, forMs };
 }
 
-function dropLarge(forMs: number, dice: Dice): Fault {
-  const other = dice.chance(0.6) ? 'all' : follower(dice);
-  const direction = dice.pick(['out', 'out', 'in', 'both'] as const);
-  return { type: 'dropLarge', victim: leaderOrFollower(dice), other, direction, forMs };
+function dropLarge(forMs: number, rng: Rng): Fault {
+  const other = rng.chance(0.6) ? 'all' : follower(rng);
+  const direction = rng.pick(['out', 'out', 'in', 'both'] as const);
+  return { type: 'dropLarge', victim: leaderOrFollower(rng), other, direction, forMs };
 }
 
-function down(dice: Dice): number {
-  return dice.magnitude(1, 10_000);
+function down(rng: Rng): number {
+  return rng.magnitude(1, 10_000);
 }
 
-function anyone(dice: Dice): Victim {
-  if (dice.chance(0.25)) return leader(dice);
-  if (dice.chance(0.2)) return { by: 'role', role: 'candidate', place: dice.random() };
-  return { by: 'place', place: dice.random() };
+function anyone(rng: Rng): Victim {
+  if (rng.chance(0.25)) return leader(rng);
+  if (rng.chance(0.2)) return { by: 'role', role: 'candidate', place: rng.random() };
+  return { by: 'place', place: rng.random() };
 }
 
-function leaderOrFollower(dice: Dice): Victim {
-  return dice.chance(0.6) ? leader(dice) : follower(dice);
+function leaderOrFollower(rng: Rng): Victim {
+  return rng.chance(0.6) ? leader(rng) : follower(rng);
 }
 
-function follower(dice: Dice): Victim {
-  return { by: 'role', role: 'follower', place: dice.random() };
+function follower(rng: Rng): Victim {
+  return { by: 'role', role: 'follower', place: rng.random() };
 }
 
-function leader(dice: Dice): Victim {
-  return { by: 'role', role: 'leader', place: dice.random() };
+function leader(rng: Rng): Victim {
+  return { by: 'role', role: 'leader', place: rng.random() };
 }

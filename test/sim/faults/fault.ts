@@ -144,7 +144,7 @@ export type Fault =
 /** A point during a start, a write, an install or a send at which a machine crashes. */
 export type CrashPoint =
   | 'beforeWrite'
-  | 'afterWriteBeforeAnswer'
+  | 'afterWriteBeforeResponse'
   | 'afterSend'
   | 'snapshotSaved'
   | 'snapshotReceived'

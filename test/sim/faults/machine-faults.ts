@@ -43,7 +43,7 @@ export function injectMachineFault(fault: MachineFault, context: MachineFaultCon
       stutter(fault, now + fault.forMs, context);
       break;
     case 'lateTimers':
-      machine.makeTimersLate(fault.lateMs, fault.forMs);
+      machine.delayTimers(fault.lateMs, fault.forMs);
       break;
     case 'clockRate':
       machine.clock.setRate(fault.rate);
@@ -68,7 +68,7 @@ export function injectMachineFault(fault: MachineFault, context: MachineFaultCon
       context.outsiders.recover(machine, fault.forMs);
       break;
     case 'foundAgain':
-      if (context.operator.mayDamage(machine)) context.outsiders.foundAgain(machine, fault.forMs);
+      if (context.operator.mayLoseData(machine)) context.outsiders.foundAgain(machine, fault.forMs);
       break;
     default:
       injectDiskFault(fault, context);
@@ -101,10 +101,10 @@ function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
       rot(fault, context);
       break;
     case 'loseDisk':
-      if (context.operator.mayDamage(machine)) machine.loseDisk();
+      if (context.operator.mayLoseData(machine)) machine.loseDisk();
       break;
     case 'wipeDisk':
-      if (context.operator.mayDamage(machine)) machine.wipe();
+      if (context.operator.mayLoseData(machine)) machine.wipe();
   }
 }
 
@@ -113,7 +113,7 @@ function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
  * mark is indistinguishable from a write torn by a crash.
  */
 function rot(fault: Fault & { type: 'rot' }, { machine, operator }: MachineFaultContext): void {
-  if (!machine.isUp || !operator.mayDamage(machine)) return;
+  if (!machine.isUp || !operator.mayLoseData(machine)) return;
   machine.crash(0);
   machine.openStopped(
     async () => {},

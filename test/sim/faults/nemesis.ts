@@ -1,7 +1,7 @@
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import type { Client } from '../clients/client.ts';
 import type { Machine } from '../machine/machine.ts';
-import { packetBytesMax, type Way } from '../network/links.ts';
+import { type Link, packetBytesMax } from '../network/links.ts';
 import type { Network } from '../network/network.ts';
 import { blockedLinks } from '../network/partitions.ts';
 import type { World } from '../world.ts';
@@ -138,14 +138,14 @@ export class Nemesis {
   #dropLarge({ other, direction, forMs }: Fault & { type: 'dropLarge' }, victim: Machine): void {
     const { network, machines } = this.#options;
     const others = other === 'all' ? machines : [this.#find(other) ?? victim];
-    const ways = others.flatMap(({ number }): Way[] => {
+    const directedLinks = others.flatMap(({ number }): Link[] => {
       const [out, back] = [
         [victim.number, number],
         [number, victim.number],
       ] as const;
       return { out: [out], in: [back], both: [out, back] }[direction];
     });
-    this.#later(forMs, network.links.block(ways, packetBytesMax));
+    this.#later(forMs, network.links.block(directedLinks, packetBytesMax));
   }
 
   #degrade({ quality, forMs }: Fault & { type: 'badNetwork' }): void {
@@ -179,7 +179,7 @@ export class Nemesis {
     const { operator, watch } = this.#options;
     const replaced = this.#up().filter(({ hasEarlierDisk }) => hasEarlierDisk);
     const machine = replaced[Math.floor(victim.place * replaced.length)] ?? this.#find(victim);
-    if (machine === undefined || !operator.mayDamage(machine)) return;
+    if (machine === undefined || !operator.mayLoseData(machine)) return;
     if (!machine.hasEarlierDisk) {
       machine.wipe();
       return;
@@ -214,7 +214,7 @@ export class Nemesis {
       const candidates = { any: peers, lagging: lagging.slice(0, 1), nonvoter: nonvoters }[to];
       const target = candidates[Math.floor(place * candidates.length)];
       const answer = process.replica.transferLeadership(target?.id);
-      world.marks.hit(answer.type === 'transferring' ? 'transferSucceeded' : 'transferRefused');
+      world.marks.hit(answer.type === 'transferring' ? 'transferSucceeded' : 'transferRejected');
     });
   }
 

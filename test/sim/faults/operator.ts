@@ -2,7 +2,7 @@ import { batchableMoves } from '../../../src/node/membership/reconcile-steps.ts'
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { ServerChange } from '../../../src/node/raft/membership/membership.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { RunningProcess, World } from '../world.ts';
 import type { MembershipChange } from './fault.ts';
@@ -14,7 +14,7 @@ const limits = {
   changeTimeoutMs: 30_000,
   machinesMax: 24,
   /** The average time that a removed server continues to run. */
-  switchOffMs: 4000,
+  shutdownDelayMs: 4000,
   /** Probability, on each poll, of re-adding a wiped voter. Most are re-added within a few seconds. */
   readdChance: 0.05,
   votersMax: 7,
@@ -25,13 +25,13 @@ interface Step {
   readonly change: ServerChange;
   /** A non-voter is promoted only when it has nearly caught up. */
   readonly waitsForCatchUp: boolean;
-  readonly givenUpAt: number;
+  readonly deadlineMs: number;
 }
 
 export interface OperatorOptions {
   readonly world: World;
   readonly watch: ClusterObserver;
-  readonly dice: Dice;
+  readonly rng: Rng;
   readonly machines: readonly Machine[];
   newMachine(): Machine;
 }
@@ -101,7 +101,7 @@ export class Operator {
   }
 
   /** Whether a quorum survives this machine losing its data, in every configuration that could take effect. */
-  mayDamage(machine: Machine): boolean {
+  mayLoseData(machine: Machine): boolean {
     const { watch, machines } = this.#options;
     const onDisk = machines
       .flatMap((one) => watch.configurationsOf(one))
@@ -117,7 +117,7 @@ export class Operator {
   }
 
   #poll(): void {
-    this.#replaceDamaged();
+    this.#replaceCorrupted();
     this.#readdBlank();
     this.#followMoves();
     this.#switchOffRemoved();
@@ -129,17 +129,17 @@ export class Operator {
   }
 
   #pollLater(): void {
-    const { world, dice } = this.#options;
-    world.scheduler.after(dice.between(limits.pollMsMin, limits.pollMsMax), () => {
+    const { world, rng } = this.#options;
+    world.scheduler.after(rng.between(limits.pollMsMin, limits.pollMsMax), () => {
       if (this.#isStopped) return;
       this.#poll();
       this.#pollLater();
     });
   }
 
-  #replaceDamaged(): void {
+  #replaceCorrupted(): void {
     for (const server of this.#configuration().servers) {
-      if (this.#isDamaged(server.id) && !this.#replacing.has(server.id)) this.#replace(server);
+      if (this.#isCorrupted(server.id) && !this.#replacing.has(server.id)) this.#replace(server);
     }
   }
 
@@ -148,12 +148,12 @@ export class Operator {
    * removes it and re-adds it as a non-voter), then promotes it.
    */
   #readdBlank(): void {
-    const { machines, world, dice } = this.#options;
+    const { machines, world, rng } = this.#options;
     for (const { id, address, suffrage } of this.#configuration().servers) {
       const machine = machines.find((one) => one.id === id);
       if (suffrage !== 'voter' || machine?.isUp !== true || !machine.isBlank) continue;
-      if (this.#isBusyWith(id) || !dice.chance(limits.readdChance)) continue;
-      const type = dice.chance(0.5) ? 'demoteVoter' : 'removeServer';
+      if (this.#isBusyWith(id) || !rng.chance(limits.readdChance)) continue;
+      const type = rng.chance(0.5) ? 'demoteVoter' : 'removeServer';
       const first = stepTo({ type, id }, world.scheduler.now + limits.changeTimeoutMs);
       this.#tasks.push([first, ...this.#stepsToAdd(id, address)]);
       world.marks.hit('wipedServerReadded');
@@ -205,9 +205,9 @@ export class Operator {
   }
 
   #switchOffInTime(machine: Machine): void {
-    const { world, dice } = this.#options;
+    const { world, rng } = this.#options;
     const { now } = world.scheduler;
-    const time = this.#switchOffAt.get(machine.id) ?? now + dice.exponential(limits.switchOffMs);
+    const time = this.#switchOffAt.get(machine.id) ?? now + rng.exponential(limits.shutdownDelayMs);
     this.#switchOffAt.set(machine.id, time);
     if (now >= time) machine.retire();
   }
@@ -233,9 +233,9 @@ export class Operator {
   }
 
   #stepsToAdd(id: string, address: string): Step[] {
-    const givenUpAt = this.#options.world.scheduler.now + limits.changeTimeoutMs;
-    const addition = stepTo({ type: 'addNonvoter', id, address }, givenUpAt);
-    const promotion = stepTo({ type: 'addVoter', id, address }, givenUpAt);
+    const deadlineMs = this.#options.world.scheduler.now + limits.changeTimeoutMs;
+    const addition = stepTo({ type: 'addNonvoter', id, address }, deadlineMs);
+    const promotion = stepTo({ type: 'addVoter', id, address }, deadlineMs);
     return [addition, { ...promotion, waitsForCatchUp: true }];
   }
 
@@ -260,14 +260,14 @@ export class Operator {
   }
 
   #ask(change: ServerChange): void {
-    const givenUpAt = this.#options.world.scheduler.now + limits.changeTimeoutMs;
-    this.#tasks.push([stepTo(change, givenUpAt)]);
+    const deadlineMs = this.#options.world.scheduler.now + limits.changeTimeoutMs;
+    this.#tasks.push([stepTo(change, deadlineMs)]);
   }
 
   /** Returns whether the step is finished. */
-  #try({ change, waitsForCatchUp, givenUpAt }: Step): boolean {
+  #try({ change, waitsForCatchUp, deadlineMs }: Step): boolean {
     const { world } = this.#options;
-    if (world.scheduler.now > givenUpAt || this.#isCommitted(change)) return true;
+    if (world.scheduler.now > deadlineMs || this.#isCommitted(change)) return true;
     const process = this.#leader();
     if (process === undefined) return false;
     const status = process.replica.status();
@@ -293,8 +293,8 @@ export class Operator {
     if (change.type === 'demoteVoter' && change.id === machine.id) marks.hit('leaderDemotedItself');
     if (change.type === 'demoteVoter') marks.hit('demotedVoter');
     if (change.type === 'addNonvoter') marks.hit('nonvoterAdded');
-    if (change.type === 'removeServer' && this.#isDamaged(change.id))
-      marks.hit('damagedServerReplaced');
+    if (change.type === 'removeServer' && this.#isCorrupted(change.id))
+      marks.hit('corruptedServerReplaced');
     if (change.type === 'removeServer') marks.hit('nodeRemoved');
     const before = this.#configuration().servers.find(({ id }) => id === change.id);
     if (change.type === 'addVoter' && before?.suffrage === 'nonvoter')
@@ -330,12 +330,12 @@ export class Operator {
     const machine = this.#options.machines.find((one) => one.id === id);
     return (
       machine !== undefined &&
-      (machine.condition === 'damaged' || machine.isBlank || machine.isOnEarlierDisk)
+      (machine.condition === 'corrupted' || machine.isBlank || machine.isOnEarlierDisk)
     );
   }
 
-  #isDamaged(id: string): boolean {
-    return this.#options.machines.some((one) => one.id === id && one.condition === 'damaged');
+  #isCorrupted(id: string): boolean {
+    return this.#options.machines.some((one) => one.id === id && one.condition === 'corrupted');
   }
 
   #voters(): readonly Server[] {
@@ -353,6 +353,6 @@ export class Operator {
   }
 }
 
-function stepTo(change: ServerChange, givenUpAt: number): Step {
-  return { change, waitsForCatchUp: false, givenUpAt };
+function stepTo(change: ServerChange, deadlineMs: number): Step {
+  return { change, waitsForCatchUp: false, deadlineMs };
 }

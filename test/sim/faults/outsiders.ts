@@ -12,7 +12,7 @@ import { loadStore, saveSnapshot } from '../../../src/node/start/replica-disk.ts
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { LogView } from '../checkers/log-view.ts';
 import { check } from '../checkers/violation.ts';
-import { Machine, type MachinePlace } from '../machine/machine.ts';
+import { Machine, type MachineOptions } from '../machine/machine.ts';
 import type { Observer, RunningProcess, SimMachine, World } from '../world.ts';
 
 const limits = {
@@ -69,7 +69,7 @@ export class Outsiders {
 
   /** Recovers a new cluster from the member's data while the original majority still exists. */
   recover(member: Machine, forMs: number): void {
-    const { dice, marks, watch } = this.#worldOf();
+    const { rng, marks, watch } = this.#worldOf();
     if (watch.diskOf(member).lastIndex === 0) return;
     const outsider = this.#startClone(member, 'recovered', forMs);
     outsider.openStopped(
@@ -79,7 +79,7 @@ export class Outsiders {
         const { snapshot, state } = planRecovery(
           toRecoverable(contents),
           outsider.address,
-          dice.process.random,
+          rng.process.random,
           0,
         );
         await saveSnapshot(storage, snapshot, encodeSnapshot(state));
@@ -107,7 +107,7 @@ export class Outsiders {
 
   #start(
     kind: Outsider,
-    place: MachinePlace,
+    place: MachineOptions,
     { claimed, ended }: { claimed?: () => void; ended?: () => void },
   ): Machine {
     const watch = new OutsiderObserver(kind, (event) => {
@@ -216,7 +216,7 @@ class OutsiderObserver implements Observer {
   }
 
   started(): void {}
-  refusedToStart(): void {}
+  failedToStart(): void {}
   wiped(): () => void {
     return () => {};
   }
@@ -225,7 +225,7 @@ class OutsiderObserver implements Observer {
   died(): void {}
   crashedAt(): void {}
   stepped(): void {}
-  readAsked(): void {}
+  readRequested(): void {}
   writeStarted(): void {}
   snapshotWritten(_: RunningProcess, __: unknown, ___: Store): void {}
   snapshotLoaded(): void {}

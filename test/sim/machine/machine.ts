@@ -18,7 +18,7 @@ const limits = {
   powerFailureChance: 0.6,
 } as const;
 
-export interface MachinePlace {
+export interface MachineOptions {
   readonly id: string;
   readonly address: string;
   /** The initial disk contents. */
@@ -66,7 +66,7 @@ export class Machine implements SimMachine {
   constructor(
     number: number,
     world: World,
-    place: MachinePlace = {
+    place: MachineOptions = {
       id: `n${number + 1}`,
       address: `10.0.0.${number + 1}:8400`,
     },
@@ -76,7 +76,7 @@ export class Machine implements SimMachine {
     this.#address = place.address;
     this.#clusterVersion = world.profile.clusterVersion;
     this.#world = world;
-    this.clock = new Clock(world.scheduler, Math.floor(world.dice.process.random() * 1e9));
+    this.clock = new Clock(world.scheduler, Math.floor(world.rng.process.random() * 1e9));
     this.root = place.root ?? new Directory();
   }
 
@@ -119,7 +119,7 @@ export class Machine implements SimMachine {
     if (this.#condition === 'up') return;
     this.#cancelStart();
     if (formatOf(this.root) > this.#clusterVersion) {
-      this.#world.marks.hit('outdatedProgramRefused');
+      this.#world.marks.hit('outdatedVersionRejected');
       return;
     }
     this.#open(async ({ storage, durable }, system) => {
@@ -202,7 +202,7 @@ export class Machine implements SimMachine {
   loseDisk(): void {
     this.#stopProcess();
     this.#cancelStart();
-    this.#condition = 'damaged';
+    this.#condition = 'corrupted';
     this.root = new Directory();
   }
 
@@ -297,13 +297,13 @@ export class Machine implements SimMachine {
     return true;
   }
 
-  makeTimersLate(byMs: number, forMs: number): void {
+  delayTimers(byMs: number, forMs: number): void {
     this.#late = { byMs, untilMs: this.#world.scheduler.now + forMs };
   }
 
   lateTimersMs(): number {
     if (this.#late.untilMs <= this.#world.scheduler.now) return 0;
-    return this.#world.dice.process.between(0, this.#late.byMs);
+    return this.#world.rng.process.between(0, this.#late.byMs);
   }
 
   /** Clears all faults on this machine. */
@@ -344,8 +344,8 @@ export class Machine implements SimMachine {
   #refuse(error: unknown): void {
     if (!(error instanceof MokvError && error.code === 'CORRUPT')) throw error;
     this.#cancelStart();
-    this.#condition = 'damaged';
-    this.#world.watch.refusedToStart(this, error);
+    this.#condition = 'corrupted';
+    this.#world.watch.failedToStart(this, error);
   }
 
   #cancelStart(): void {
@@ -356,13 +356,13 @@ export class Machine implements SimMachine {
 
   /** Kills the process. Returns whether one was running or starting. */
   #stopProcess(): boolean {
-    const { dice, marks, network, watch } = this.#world;
+    const { rng, marks, network, watch } = this.#world;
     const process = this.#process;
     if (this.#system === undefined) return false;
     this.#cancelStart();
-    if (dice.disk.chance(limits.powerFailureChance)) {
-      this.root.losePower(dice.disk, (path, fate) => {
-        if (partOf(path) === 'log' && fate !== 'whole') marks.hit(`${fate}Write`);
+    if (rng.disk.chance(limits.powerFailureChance)) {
+      this.root.losePower(rng.disk, (path, outcome) => {
+        if (partOf(path) === 'log' && outcome !== 'whole') marks.hit(`${outcome}Write`);
       });
     }
     if (process === undefined) return true;

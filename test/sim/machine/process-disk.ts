@@ -50,7 +50,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
         this.#lastWriteMs = machine.clock.now() - sinceMs;
         this.#writingSinceMs = undefined;
         if (error === undefined) watch.writeDurable(machine, write);
-        if (!machine.reached('afterWriteBeforeAnswer')) done(error, undefined);
+        if (!machine.reached('afterWriteBeforeResponse')) done(error, undefined);
       },
     );
   }
@@ -61,11 +61,11 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     done: Done<void>,
     isUrgent: () => boolean,
   ): void {
-    const { scheduler, dice, profile } = this.#world;
+    const { scheduler, rng, profile } = this.#world;
     const save = () => this.#save(meta, chunks, done, isUrgent);
     // Delay the save to keep pages pinned, since a small store encodes in one step. Trials must not see these pauses.
     if (profile.pinnedBytesMax >= 1e9 || scheduler.now >= profile.safetyMs) save();
-    else scheduler.after(dice.disk.exponential(limits.encodeMeanMs), () => this.#process.run(save));
+    else scheduler.after(rng.disk.exponential(limits.encodeMeanMs), () => this.#process.run(save));
   }
 
   #save(
@@ -88,7 +88,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   }
 
   loadSnapshot(meta: SnapshotMeta, done: Done<Store>, reserve: Reserve): void {
-    const { scheduler, dice, watch, profile, marks } = this.#world;
+    const { scheduler, rng, watch, profile, marks } = this.#world;
     const process = this.#process;
     const reserveInLoop: Reserve = (needed, proceed) => {
       const bytes = profile.holdsOneStore ? process.replica.memory.bytes : needed.bytes;
@@ -96,7 +96,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
         reserve({ ...needed, bytes }, (error) => {
           const { hasStore } = process.replica;
           if (!hasStore) marks.hit('storeDroppedForSnapshot');
-          const delayMs = hasStore ? 0 : dice.disk.exponential(limits.withoutStoreMeanMs);
+          const delayMs = hasStore ? 0 : rng.disk.exponential(limits.withoutStoreMeanMs);
           scheduler.after(delayMs, () => process.enter(() => proceed(error, undefined)));
         }),
       );
@@ -105,7 +105,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
       (loaded) => this.#disk.loadSnapshot(meta, loaded, reserveInLoop),
       (error, store) => {
         if (store !== undefined) watch.snapshotLoaded(this.#process, meta, store);
-        scheduler.after(dice.disk.exponential(limits.loadMeanMs), () => {
+        scheduler.after(rng.disk.exponential(limits.loadMeanMs), () => {
           this.#process.run(() => done(error, store));
         });
       },

@@ -42,7 +42,7 @@ export class ProcessSystem implements System {
 
   /** Runs `work` in this system's context. Required for code that uses promises, files or timers. */
   enter<Result>(work: () => Result): Result {
-    this.#world.scheduler.expectReactions();
+    this.#world.scheduler.expectMicrotasks();
     return currentSystem.run(this, work);
   }
 
@@ -51,7 +51,7 @@ export class ProcessSystem implements System {
   }
 
   turnMs(): number {
-    return this.#world.dice.process.magnitude(limits.turnMsMin, limits.turnMsMax);
+    return this.#world.rng.process.magnitude(limits.turnMsMin, limits.turnMsMax);
   }
 
   setTimer(delayMs: number, work: () => void): () => void {
@@ -102,16 +102,16 @@ export class ProcessSystem implements System {
   }
 
   #crashesInStart(): boolean {
-    const isChosen = this.#world.dice.disk.chance(limits.crashChance);
+    const isChosen = this.#world.rng.disk.chance(limits.crashChance);
     return isChosen && this.#machine.reached('whileStarting');
   }
 
   #durationMs({ isDirty }: Sync): number {
-    const { scheduler, dice, profile } = this.#world;
+    const { scheduler, rng, profile } = this.#world;
     const { slowMs, slowUntil, stalledUntil } = this.#machine.faults;
-    if (scheduler.now < slowUntil) return slowMs * dice.disk.between(limits.slowShareMin, 1);
+    if (scheduler.now < slowUntil) return slowMs * rng.disk.between(limits.slowShareMin, 1);
     const takesTime = isDirty || scheduler.now < stalledUntil;
-    return takesTime ? dice.disk.exponential(profile.syncMeanMs) : 0;
+    return takesTime ? rng.disk.exponential(profile.syncMeanMs) : 0;
   }
 
   #wait(durationMs: number, work: () => void): void {

@@ -68,14 +68,14 @@ export class SimProcess implements RunningProcess {
     this.#system = opened.system;
     this.#system.process = this;
     this.#world = world;
-    const { profile, dice } = world;
+    const { profile, rng } = world;
     this.disk = new ProcessDisk(this, opened.storage, this.#pacer, world);
     this.raft = new ObservedRaft(this, world, {
       id: machine.id,
       address: machine.address,
       directoryId: opened.directoryId,
       settings: profile.settings,
-      random: seededRandom(Math.floor(dice.process.random() * 2 ** 32)),
+      random: seededRandom(Math.floor(rng.process.random() * 2 ** 32)),
       clusterVersion: this.clusterVersion,
       durable: opened.durable,
       now: machine.clock.now(),
@@ -170,9 +170,9 @@ export class SimProcess implements RunningProcess {
     this.#state = 'running';
     const held = this.#held;
     this.#held = [];
-    const { scheduler, dice } = this.#world;
+    const { scheduler, rng } = this.#world;
     this.awakeSinceMs = scheduler.now;
-    const tickComesFirst = dice.process.chance(0.5);
+    const tickComesFirst = rng.process.chance(0.5);
     if (this.#tickDue && tickComesFirst) this.run(() => this.#tick());
     for (const work of held) scheduler.after(0, () => this.run(work));
     if (this.#tickDue && !tickComesFirst) scheduler.after(0, () => this.run(() => this.#tick()));
@@ -328,7 +328,7 @@ class ObservedRaft extends Raft {
   }
 
   override readIndex(id: number, now: number): void {
-    this.#world.watch.readAsked(this.#process, id);
+    this.#world.watch.readRequested(this.#process, id);
     super.readIndex(id, now);
   }
 }

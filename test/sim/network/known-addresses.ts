@@ -1,4 +1,4 @@
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 
 const limits = { lagMsMin: 1, lagMsMax: 10_000 } as const;
 
@@ -10,13 +10,13 @@ interface Announcement {
 
 /** Each machine's view of its peers' addresses. As with gossip and DNS, updates are delayed and views may differ. */
 export class KnownAddresses {
-  readonly #dice: Dice;
+  readonly #rng: Rng;
   readonly #now: () => number;
   readonly #announcements = new Map<string, Announcement[]>();
   #isOver = false;
 
-  constructor(dice: Dice, now: () => number) {
-    this.#dice = dice;
+  constructor(rng: Rng, now: () => number) {
+    this.#rng = rng;
     this.#now = now;
   }
 
@@ -26,8 +26,8 @@ export class KnownAddresses {
    */
   seen(id: string, address: string, isCopy = false): void {
     const since = this.#now();
-    const seed = this.#dice.integer(0, 1 << 20);
-    const lagMs = this.#dice.magnitude(limits.lagMsMin, limits.lagMsMax);
+    const seed = this.#rng.integer(0, 1 << 20);
+    const lagMs = this.#rng.magnitude(limits.lagMsMin, limits.lagMsMax);
     const knownFrom = (observer: number): number => {
       const share = ((seed + observer * 7919) % 101) / 101;
       return isCopy && share < 0.5 ? Number.POSITIVE_INFINITY : since + share * lagMs;

@@ -4,7 +4,7 @@ import { goodNetwork, type NetworkQuality } from '../faults/fault.ts';
 export const packetBytesMax = 1400;
 
 /** A one-way link between two machines. */
-export type Way = readonly [from: number, to: number];
+export type Link = readonly [from: number, to: number];
 
 /** A fault that blocks a set of links. Blocks may overlap. */
 interface Block {
@@ -31,8 +31,8 @@ export class Links {
   }
 
   /** Blocks messages larger than `bytesMax` (by default, all) on these links. Returns a function that unblocks them. */
-  block(ways: readonly Way[], bytesMax = -1): () => void {
-    const block = { keys: new Set(ways.map(([from, to]) => keyOf(from, to))), bytesMax };
+  block(directedLinks: readonly Link[], bytesMax = -1): () => void {
+    const block = { keys: new Set(directedLinks.map(([from, to]) => keyOf(from, to))), bytesMax };
     this.#blocks.add(block);
     return () => {
       if (this.#blocks.delete(block)) this.#onOpened();

@@ -61,7 +61,7 @@ export class Network implements SimNetwork {
   }
 
   latencyMs(): number {
-    const { net } = this.#world.dice;
+    const { net } = this.#world.rng;
     const { delayMeanMs, delayPeakMs, delayPeakChance } = this.links.quality;
     const { latencyMeanMs } = this.#world.profile;
     const delay = 0.05 + net.exponential(latencyMeanMs + delayMeanMs);
@@ -71,8 +71,8 @@ export class Network implements SimNetwork {
 
   heal(): void {
     this.links.heal();
-    for (const connection of this.#connections) connection.endSilence();
-    for (const transfer of this.#transfers()) transfer.endSilence();
+    for (const connection of this.#connections) connection.resetIfStalled();
+    for (const transfer of this.#transfers()) transfer.resetIfStalled();
   }
 
   /** Resets all of this machine's connections. */
@@ -91,7 +91,7 @@ export class Network implements SimNetwork {
     this.#peers.delete(process);
     for (const connection of this.#connections) {
       if (connection.dialer === process.machine) {
-        connection.dialerGone();
+        connection.closeDialer();
         this.#connections.delete(connection);
       } else if (connection.process === process) connection.reset();
     }

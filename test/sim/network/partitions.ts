@@ -1,6 +1,6 @@
 import type { PartitionShape } from '../faults/fault.ts';
 
-type Way = readonly [number, number];
+type Link = readonly [number, number];
 
 export interface PartitionOptions {
   /** Machine numbers, in any order. */
@@ -11,7 +11,7 @@ export interface PartitionOptions {
 }
 
 /** Returns the [from, to] links that a partition of this shape blocks. */
-export function blockedLinks(shape: PartitionShape, options: PartitionOptions): readonly Way[] {
+export function blockedLinks(shape: PartitionShape, options: PartitionOptions): readonly Link[] {
   const { machines, leader, place } = options;
   const turned = rotated(machines, place);
   const half = Math.max(1, Math.floor(turned.length / 2 + ((place * 97) % 1.01)));
@@ -42,11 +42,11 @@ export function blockedLinks(shape: PartitionShape, options: PartitionOptions): 
 }
 
 /** Arranges the machines in a ring, each reaching just enough neighbors on both sides to form a majority. */
-function ring(machines: readonly number[]): readonly Way[] {
+function ring(machines: readonly number[]): readonly Link[] {
   const count = machines.length;
   const reach = Math.ceil((Math.floor(count / 2) + 1 - 1) / 2);
   return machines.flatMap((from, position) =>
-    machines.flatMap((to, other): readonly Way[] => {
+    machines.flatMap((to, other): readonly Link[] => {
       const distance = Math.abs(position - other);
       const isNear = Math.min(distance, count - distance) <= reach;
       return isNear ? [] : [[from, to]];
@@ -54,12 +54,12 @@ function ring(machines: readonly number[]): readonly Way[] {
   );
 }
 
-function bothWays(some: readonly number[], others: readonly number[]): readonly Way[] {
+function bothWays(some: readonly number[], others: readonly number[]): readonly Link[] {
   return [...oneWay(some, others), ...oneWay(others, some)];
 }
 
-function oneWay(from: readonly number[], to: readonly number[]): readonly Way[] {
-  return from.flatMap((a) => to.map((b): Way => [a, b]));
+function oneWay(from: readonly number[], to: readonly number[]): readonly Link[] {
+  return from.flatMap((a) => to.map((b): Link => [a, b]));
 }
 
 function without(machines: readonly number[], some: readonly number[]): readonly number[] {

@@ -56,7 +56,7 @@ export class Outbound {
     this.#process = process;
     this.#look = look;
     this.#world = world;
-    this.#delay = new ReconnectBackoff(world.dice.net.random);
+    this.#delay = new ReconnectBackoff(world.rng.net.random);
   }
 
   send(request: RaftRequest): void {
@@ -132,7 +132,7 @@ export class Outbound {
     const open = this.#open;
     this.#open = undefined;
     if (open !== undefined) {
-      open.inbound.dialerGone();
+      open.inbound.closeDialer();
       this.#world.network.closed(open.inbound);
     }
     const lost = this.#pending.splice(0);
@@ -197,12 +197,12 @@ class Inbound implements Connection {
     this.#stream.reset();
   }
 
-  endSilence(): void {
-    this.#stream.endSilence();
+  resetIfStalled(): void {
+    this.#stream.resetIfStalled();
   }
 
   /** Closes the dialer's end. The acceptor sees the close after all earlier bytes, and only if the link is up. */
-  dialerGone(): void {
+  closeDialer(): void {
     this.#hasDialer = false;
     this.#stream.notifyAcceptor(() => this.#disconnected());
   }
@@ -265,9 +265,9 @@ function withBatchLimit(request: RaftRequest, { profile }: World): RaftRequest {
 /** Randomly redelivers a request, as a proxy or the network might. The response is discarded. */
 function mayReplay(request: RaftRequest, bytes: Buffer, world: World): void {
   const { replayChance } = world.network.links.quality;
-  const { scheduler, dice } = world;
-  if (replayChance === 0 || !dice.net.chance(replayChance)) return;
-  scheduler.after(dice.net.magnitude(limits.replayMsMin, limits.replayMsMax), () => {
+  const { scheduler, rng } = world;
+  if (replayChance === 0 || !rng.net.chance(replayChance)) return;
+  scheduler.after(rng.net.magnitude(limits.replayMsMin, limits.replayMsMax), () => {
     const sender = world.machineAt(request.fromAddress);
     const target = world.machineAt(request.toAddress);
     if (sender === undefined || target === undefined) return;

@@ -53,8 +53,8 @@ export class SnapshotTransfer {
     return this.#receiver;
   }
 
-  endSilence(): void {
-    this.#stream?.endSilence();
+  resetIfStalled(): void {
+    this.#stream?.resetIfStalled();
   }
 
   interrupt(): void {

@@ -4,7 +4,7 @@ import type { SimMachine, World } from '../world.ts';
  * One direction of a stream. A blocked message is held until the link allows it, modeling TCP retransmission, and later
  * messages queue behind it.
  */
-interface Way {
+interface Direction {
   readonly from: SimMachine;
   readonly to: SimMachine;
   lastArrival: number;
@@ -24,8 +24,8 @@ export class Stream {
   readonly dialer: SimMachine;
   readonly acceptor: SimMachine;
   readonly #world: World;
-  readonly #forward: Way;
-  readonly #back: Way;
+  readonly #forward: Direction;
+  readonly #back: Direction;
   readonly #onBroken: () => void;
   #isSilent = false;
   #isBroken = false;
@@ -70,7 +70,7 @@ export class Stream {
   }
 
   /** Resets the connection if it has silently stalled. */
-  endSilence(): void {
+  resetIfStalled(): void {
     if (!this.#isSilent) return;
     this.#isSilent = false;
     if (this.#isBroken) this.#schedule(this.#back, this.#onBroken);
@@ -79,18 +79,18 @@ export class Stream {
 
   /** Delivers held messages in order, as far as the link now allows. */
   resumeHeld(): void {
-    for (const way of [this.#forward, this.#back]) {
-      const stuck = way.held.findIndex(({ bytes }) => !this.#passes(way, bytes));
-      const passing = way.held.splice(0, stuck === -1 ? way.held.length : stuck);
+    for (const direction of [this.#forward, this.#back]) {
+      const stuck = direction.held.findIndex(({ bytes }) => !this.#passes(direction, bytes));
+      const passing = direction.held.splice(0, stuck === -1 ? direction.held.length : stuck);
       if (stuck !== -1) this.#world.network.hold(this);
       if (passing.length > 0) this.#world.marks.hit('heldMessagesAfterPartition');
       for (const { arrive } of passing) this.#world.scheduler.after(0, arrive);
     }
   }
 
-  #transmit(way: Way, bytes: Buffer, arrive: (bytes: Buffer) => void): void {
+  #transmit(direction: Direction, bytes: Buffer, arrive: (bytes: Buffer) => void): void {
     const { links } = this.#world.network;
-    const { net } = this.#world.dice;
+    const { net } = this.#world.rng;
     const { breakChance, stallChance, truncateChance } = links.quality;
     if (this.#isBroken || this.#isSilent) return;
     if (breakChance > 0 && net.chance(breakChance)) {
@@ -104,28 +104,28 @@ export class Stream {
     if (truncateChance > 0 && net.chance(truncateChance)) {
       this.#world.marks.hit('truncatedFrame');
       const part = bytes.subarray(0, net.integer(0, bytes.length - 1));
-      this.#schedule(way, () => arrive(part), part.length);
+      this.#schedule(direction, () => arrive(part), part.length);
       this.reset();
       return;
     }
-    this.#schedule(way, () => arrive(bytes), bytes.length);
+    this.#schedule(direction, () => arrive(bytes), bytes.length);
   }
 
-  #schedule(way: Way, arrive: () => void, bytes = 0): void {
+  #schedule(direction: Direction, arrive: () => void, bytes = 0): void {
     const { scheduler, network } = this.#world;
-    way.lastArrival = Math.max(way.lastArrival, scheduler.now + network.latencyMs());
-    scheduler.after(way.lastArrival - scheduler.now, () => {
+    direction.lastArrival = Math.max(direction.lastArrival, scheduler.now + network.latencyMs());
+    scheduler.after(direction.lastArrival - scheduler.now, () => {
       if (this.#isSilent) return;
-      if (way.held.length > 0 || !this.#passes(way, bytes)) {
-        if (way.held.length === 0 && this.#passes(way, 0))
+      if (direction.held.length > 0 || !this.#passes(direction, bytes)) {
+        if (direction.held.length === 0 && this.#passes(direction, 0))
           this.#world.marks.hit('largeMessageDropped');
-        way.held.push({ bytes, arrive });
+        direction.held.push({ bytes, arrive });
         this.#world.network.hold(this);
       } else arrive();
     });
   }
 
-  #passes({ from, to }: Way, bytes: number): boolean {
+  #passes({ from, to }: Direction, bytes: number): boolean {
     return this.#world.network.links.passes(from.number, to.number, bytes);
   }
 }

@@ -11,14 +11,14 @@ let diverted: Promise<unknown> | undefined;
  * Patches the Node.js file, timer and clock APIs so that code inside a simulated system uses simulated versions. This
  * lets the storage, read path and watches run unmodified. Other code still gets the real APIs, except for LevelDB.
  */
-export async function divertNode(): Promise<void> {
+export async function interceptBuiltins(): Promise<void> {
   diverted ??= divertAll();
   await diverted;
 }
 
 function divertAll(): Promise<unknown> {
-  divertFiles();
-  divertTime();
+  interceptFiles();
+  interceptTime();
   separateIntervals();
   syncBuiltinESMExports();
   const level = import.meta.resolve('./level.ts');
@@ -30,7 +30,7 @@ function divertAll(): Promise<unknown> {
   return loadLevelDb();
 }
 
-function divertFiles(): void {
+function interceptFiles(): void {
   const calls = new Map<string, Simulated>(Object.entries(fileCalls));
   for (const [name, real] of Object.entries(fs.promises)) {
     if (typeof real !== 'function') continue;
@@ -49,7 +49,7 @@ function divertFiles(): void {
   });
 }
 
-function divertTime(): void {
+function interceptTime(): void {
   for (const owner of [globalThis, timers]) {
     divert(owner, 'setTimeout', (system, work: () => void, ms: number) =>
       Timer.once(system, ms, work),

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { diceOf } from '../dice.ts';
+import { createRng } from '../dice.ts';
 import { Directory, File } from './files.ts';
 
 /** Returns the distinct contents of file `f` across 100 runs of `work` followed by a power failure. */
 function survivors(work: (root: Directory, file: File) => void): Set<string | undefined> {
-  const dice = diceOf(1, 'power');
+  const rng = createRng(1, 'power');
   const outcomes = Array.from({ length: 100 }, () => {
     const root = new Directory();
     const file = File.of(Buffer.from('old'));
     work(root, file);
-    root.losePower(dice, () => {});
+    root.losePower(rng, () => {});
     const found = root.find('/f');
     return found instanceof File ? found.bytes.toString() : undefined;
   });

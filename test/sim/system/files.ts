@@ -1,4 +1,4 @@
-import type { Dice } from '../dice.ts';
+import type { Rng } from '../dice.ts';
 
 const limits = {
   /** The unit of atomic writes. Smaller than a real sector, which would rarely tear a frame. */
@@ -17,8 +17,8 @@ type NameChange = readonly (readonly [name: string, inode: Inode | undefined])[]
 export type Inode = File | Directory;
 
 /** The effect of a power failure on an unsynced write. */
-type Fate = 'lost' | 'torn' | 'whole';
-type Report = (path: string, fate: Fate) => void;
+type WriteOutcome = 'lost' | 'torn' | 'whole';
+type Report = (path: string, outcome: WriteOutcome) => void;
 
 /** A simulated file, with separate page cache and on-disk contents. */
 export class File {
@@ -62,12 +62,12 @@ export class File {
     return File.of(this.bytes);
   }
 
-  losePower(dice: Dice, report: Report, path: string): void {
+  losePower(rng: Rng, report: Report, path: string): void {
     for (const change of this.#unsynced) {
-      const fate = dice.pick<Fate>(['lost', 'torn', 'whole']);
-      if (fate === 'whole') this.#durable.apply(change);
-      if (fate === 'torn') for (const part of partsOf(change, dice)) this.#durable.apply(part);
-      report(path, fate);
+      const outcome = rng.pick<WriteOutcome>(['lost', 'torn', 'whole']);
+      if (outcome === 'whole') this.#durable.apply(change);
+      if (outcome === 'torn') for (const part of partsOf(change, rng)) this.#durable.apply(part);
+      report(path, outcome);
     }
     this.#unsynced.clear();
     this.#cached = new Content();
@@ -76,17 +76,17 @@ export class File {
 }
 
 /** Returns the parts of a torn write that reach the disk: a prefix or a random subset of sectors. */
-function partsOf({ position, bytes }: FileChange, dice: Dice): readonly FileChange[] {
+function partsOf({ position, bytes }: FileChange, rng: Rng): readonly FileChange[] {
   if (bytes === undefined) return [];
   const part = (from: number, to: number) => ({
     position: position + from,
     bytes: bytes.subarray(from, to),
   });
   // Favor short prefixes, since the end of the write may be only zero padding after the frame.
-  if (dice.chance(0.5)) return [part(0, Math.floor(dice.magnitude(1, bytes.length)))];
+  if (rng.chance(0.5)) return [part(0, Math.floor(rng.magnitude(1, bytes.length)))];
   const sectors = Math.ceil(bytes.length / limits.sectorBytes);
   return Array.from({ length: sectors }, (_, sector) => sector * limits.sectorBytes)
-    .filter(() => dice.chance(0.7))
+    .filter(() => rng.chance(0.7))
     .map((from) => part(from, from + limits.sectorBytes));
 }
 
@@ -133,11 +133,11 @@ export class Directory {
     return copy;
   }
 
-  losePower(dice: Dice, report: Report, path = ''): void {
-    this.sync(this.unsynced.filter(() => dice.chance(0.5)));
+  losePower(rng: Rng, report: Report, path = ''): void {
+    this.sync(this.unsynced.filter(() => rng.chance(0.5)));
     this.#unsynced.clear();
     this.#cached = new Map(this.#durable);
-    for (const [name, inode] of this.#cached) inode.losePower(dice, report, `${path}/${name}`);
+    for (const [name, inode] of this.#cached) inode.losePower(rng, report, `${path}/${name}`);
   }
 }
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { ClientPool } from '../../../src/cli/framework/client-pool.ts';
-import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
+import { createIdentities, FakeCluster, type FakeServer } from '../server/fake-server.ts';
 import type { FakeStore } from '../server/fake-store.ts';
 import { stallProofClockForFile } from '../stall-proof-clock.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
@@ -30,7 +30,7 @@ export function commandsForEachTest({ sharesClient = false } = {}): CommandClust
   let cluster: FakeCluster;
   stallProofClockForFile();
   beforeAll(async () => {
-    home = await makeIdentities();
+    home = await createIdentities();
   });
   beforeEach(async () => {
     cluster = await FakeCluster.start(home, 1);
@@ -54,9 +54,9 @@ export function commandsForEachTest({ sharesClient = false } = {}): CommandClust
       return cluster.server(0).calls;
     },
     beforeEachCall: (act) => {
-      cluster.server(0).fate = () => {
+      cluster.server(0).behavior = () => {
         act();
-        return 'answer';
+        return 'respond';
       };
     },
     run: (line, options) => {

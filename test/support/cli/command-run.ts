@@ -17,7 +17,7 @@ export interface CommandRun {
   /** Whether stdout is a terminal. */
   readonly isTerminal?: boolean;
   /** Whether stderr is a terminal. */
-  readonly showsMessages?: boolean;
+  readonly isStderrTty?: boolean;
   /** The width of the terminal, 80 by default. */
   readonly columns?: number;
   readonly signal?: AbortSignal;
@@ -54,7 +54,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
     environment: { ...emptyEnvironment, ...options.environment },
     stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options.typed),
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),
-    stderr: new Collector(options.showsMessages ?? false, 80),
+    stderr: new Collector(options.isStderrTty ?? false, 80),
     signal: options.signal ?? new AbortController().signal,
     ...(options.clients && { clients: options.clients }),
   };

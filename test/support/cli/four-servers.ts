@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import type { mokv } from '../../../src/api/gen/messages.js';
-import { FakeServer, makeIdentities } from '../server/fake-server.ts';
+import { createIdentities, FakeServer } from '../server/fake-server.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
 
 export interface FourServers {
@@ -23,7 +23,7 @@ export function fourServersForEachTest(): FourServers {
   let home: string;
   let server: FakeServer;
   beforeAll(async () => {
-    home = await makeIdentities();
+    home = await createIdentities();
   });
   beforeEach(async () => {
     server = await new FakeServer({ home }).start();

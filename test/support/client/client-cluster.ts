@@ -4,12 +4,12 @@ import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { type Credentials, readCredentials } from '../../../src/client/connection/credentials.ts';
 import { type ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
-import { FakeCluster, type FakeServer, makeIdentities } from '../server/fake-server.ts';
+import { createIdentities, FakeCluster, type FakeServer } from '../server/fake-server.ts';
 import { stallProofClockForFile } from '../stall-proof-clock.ts';
 
 export interface ClientCluster {
   readonly cluster: FakeCluster;
-  /** The certificate directory created by makeIdentities(). */
+  /** The certificate directory created by createIdentities(). */
   readonly home: string;
   server(index: number): FakeServer;
   /** Creates a client for the given servers (default: the first). It is closed after the test. */
@@ -26,7 +26,7 @@ export function clusterForEachTest(count: number): ClientCluster {
   const clients: KvClient[] = [];
   stallProofClockForFile();
   beforeAll(async () => {
-    home = await makeIdentities();
+    home = await createIdentities();
     const file = (name: string): string => join(home, '.mokv', name);
     credentials = await readCredentials({
       cacert: file('ca.pem'),

@@ -17,12 +17,12 @@ const program = 'podman';
 
 const limits = {
   /** Maximum container lifetime, so that a killed test leaves nothing running. */
-  lifeSeconds: 1200,
+  lifetimeSeconds: 1200,
 } as const;
 
 /** Flags for every test container. podman's default ulimits are higher than some machines allow. */
 export const runFlags = [
-  ...['--pull=never', `--timeout=${limits.lifeSeconds}`, '--read-only-tmpfs=false'],
+  ...['--pull=never', `--timeout=${limits.lifetimeSeconds}`, '--read-only-tmpfs=false'],
   ...['--ulimit=nofile=4096:4096', '--ulimit=nproc=1024:1024'],
 ];
 

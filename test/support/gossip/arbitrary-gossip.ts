@@ -9,7 +9,7 @@ import type {
   SerfMessage,
   UserState,
 } from '../../../src/node/gossip/core/messages.ts';
-import { saneVsn, selfName } from './gossip-core.ts';
+import { selfName, validVsn } from './gossip-core.ts';
 
 /** Generators for message fields. */
 interface Values {
@@ -59,7 +59,7 @@ export const { memberlistMessage, serfMessage, pushPull } = messagesOf({
   ltime: fc.maxSafeNat(),
   payload: bytes(64),
   meta: bytes(512),
-  vsn: fc.constant(saneVsn),
+  vsn: fc.constant(validVsn),
 });
 
 const nodeName = fc.constantFrom('n1', 'n2', 'n3', 'n4', selfName, '__proto__');
@@ -93,7 +93,10 @@ const related = messagesOf({
   meta: fc
     .dictionary(fc.constantFrom('role', 'zone'), fc.string({ maxLength: 5 }))
     .map((tags) => encodeTags(new Map(Object.entries(tags)))),
-  vsn: fc.oneof({ arbitrary: fc.constant(saneVsn), weight: 5 }, { arbitrary: bytes(7), weight: 1 }),
+  vsn: fc.oneof(
+    { arbitrary: fc.constant(validVsn), weight: 5 },
+    { arbitrary: bytes(7), weight: 1 },
+  ),
 });
 
 /** A push/pull that refers to the same nodes as `receivedMessage`. */

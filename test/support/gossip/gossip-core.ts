@@ -33,7 +33,7 @@ import { lanSettings } from './gossip-pool.ts';
 const tickMs = 50;
 
 export const selfName = 'self';
-export const saneVsn: Uint8Array = Buffer.of(1, 5, 2, 2, 5, 5);
+export const validVsn: Uint8Array = Buffer.of(1, 5, 2, 2, 5, 5);
 
 /** The endpoint of the fake peer with this number. */
 export function peerEndpoint(number: number): Endpoint {
@@ -172,7 +172,7 @@ export function alive(number: number, incarnation = 1, overrides: Partial<Alive>
     ...peerEndpoint(number),
     incarnation,
     meta: encodeTags(new Map()),
-    vsn: saneVsn,
+    vsn: validVsn,
     ...overrides,
   };
 }

@@ -173,7 +173,7 @@ export class GossipPool {
   }
 
   /** Whether every running node sees the member with this status. */
-  allSee(name: string, status: MemberStatus | undefined): boolean {
+  allHaveStatus(name: string, status: MemberStatus | undefined): boolean {
     return this.running().every((node) => statusAt(node, name) === status);
   }
 

@@ -29,7 +29,7 @@ export async function corruptNewestLog(dir: string): Promise<void> {
   await writeFile(path, bytes);
 }
 
-export async function newestIn(directory: string, ending: string): Promise<string> {
+export async function newestFileIn(directory: string, ending: string): Promise<string> {
   const names = (await readdir(directory)).filter((name) => name.endsWith(ending));
   return join(
     directory,

@@ -174,14 +174,14 @@ export class KeyLoad {
   async #operate(client: KvClient): Promise<void> {
     const key = `r/${Math.floor(this.#random() * settings.registers)}`;
     const counter = Math.floor(this.#random() * settings.counters);
-    const dice = this.#random();
-    if (dice < 0.25) await this.#read(client, key);
-    else if (dice < 0.4) await this.#write(client, key, {});
-    else if (dice < 0.45) await this.#write(client, key, { leaseId: this.#leaseId });
-    else if (dice < 0.5) await this.#write(client, key, { ttlMs: settings.ttlMs });
-    else if (dice < 0.6) await this.#delete(client, key);
-    else if (dice < 0.75) await this.#compareAndSet(client, key);
-    else if (dice < 0.87) await this.#countByCondition(client, `c/${counter}`);
+    const roll = this.#random();
+    if (roll < 0.25) await this.#read(client, key);
+    else if (roll < 0.4) await this.#write(client, key, {});
+    else if (roll < 0.45) await this.#write(client, key, { leaseId: this.#leaseId });
+    else if (roll < 0.5) await this.#write(client, key, { ttlMs: settings.ttlMs });
+    else if (roll < 0.6) await this.#delete(client, key);
+    else if (roll < 0.75) await this.#compareAndSet(client, key);
+    else if (roll < 0.87) await this.#countByCondition(client, `c/${counter}`);
     else await this.#countByTransaction(client, `t/${counter}`);
   }
 

@@ -77,7 +77,7 @@ export class Terminal {
   }
 
   /** Waits until the screen ends with `text`, ignoring trailing whitespace, and returns the whole screen. */
-  ends(text: string): Promise<string> {
+  showsAtEnd(text: string): Promise<string> {
     return this.#shows(new RegExp(`${escaped(text.trimEnd())}$`));
   }
 

@@ -186,7 +186,7 @@ export class FakeMembership implements ClusterMembership {
 }
 
 /** Delegates to an authorization that is opened later. */
-export function lateAuthorization(opened: () => Authorization): Authorization {
+export function lazyAuthorization(opened: () => Authorization): Authorization {
   return {
     get policy() {
       return opened().policy;

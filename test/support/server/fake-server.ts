@@ -45,14 +45,14 @@ import { emulateMoekv, stripItem } from './moekv-emulation.ts';
 import { withOverrides } from './with-overrides.ts';
 
 /**
- * How the server treats a call: fail it, never respond (`silence`), or respond normally (`answer`).
- * `die`: the call takes effect, but the server stops before it responds.
+ * How the server treats a call: fail it, never respond (`hang`), or respond normally (`respond`).
+ * `crash`: the call takes effect, but the server stops before it responds.
  * `stayOpen`: a server stream sends its messages, then stays open until the client cancels it.
  */
-type Fate = MokvError | 'silence' | 'answer' | 'die' | 'stayOpen';
+type Behavior = MokvError | 'hang' | 'respond' | 'crash' | 'stayOpen';
 
 interface FakeServerOptions {
-  /** A directory from makeIdentities(). Without it, the server runs without TLS. */
+  /** A directory from createIdentities(). Without it, the server runs without TLS. */
   readonly home?: string;
   /** Accept only client certificates issued by this directory's CA. Defaults to `home`. */
   readonly clientHome?: string;
@@ -71,7 +71,7 @@ const limits = {
 const authorization = await allowAll();
 
 /** Creates a home directory with the files from `mokv cert init`: ca.pem, server.pem, root-client.pem and so on. */
-export async function makeIdentities(): Promise<string> {
+export async function createIdentities(): Promise<string> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-test-'));
   const directory = join(home, '.mokv');
   const set = { directory, nodeId: 'n1', hosts: [], profiles: builtInProfiles, now: new Date() };
@@ -87,7 +87,7 @@ export class FakeCluster {
   /** The server that takes over when the leader stops. */
   successor: FakeServer | undefined;
 
-  /** `home` is a directory created by makeIdentities(). */
+  /** `home` is a directory created by createIdentities(). */
   static async start(home: string, count: number): Promise<FakeCluster> {
     const cluster = new FakeCluster();
     for (let index = 0; index < count; index += 1) {
@@ -118,7 +118,7 @@ export class FakeServer extends CannedServices {
   readonly store: FakeStore;
   /** The methods that were called, in order. */
   readonly calls: string[] = [];
-  fate: (method: string) => Fate = () => 'answer';
+  behavior: (method: string) => Behavior = () => 'respond';
   /** Awaited by every linearizable read. */
   readBarrier: () => Promise<void> = async () => undefined;
   /** Streams fail with UNAVAILABLE after this many messages. */
@@ -139,7 +139,7 @@ export class FakeServer extends CannedServices {
   #listener: RpcListener | undefined;
   #stopped: Promise<void> | undefined;
   /** How to treat the most recent pipeline message. */
-  #messageFate: Fate = 'answer';
+  #messageBehavior: Behavior = 'respond';
 
   constructor({ home, clientHome, port = 0, cluster }: FakeServerOptions = {}) {
     super();
@@ -180,7 +180,7 @@ export class FakeServer extends CannedServices {
       ...(this.#cluster ? [] : this.cannedRpcs()),
     ];
     const options: PlainGrpcServerOptions = {
-      rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
+      rpcs: rpcs.map((rpc) => this.#withBehavior(rpc)),
       gateway: lazyGateway(log),
       interceptor: {
         startedMs: 0,
@@ -250,10 +250,10 @@ export class FakeServer extends CannedServices {
   /** The node used for pipelines. A fault injected for a message applies to every operation in it. */
   #pipelineNode(): LocalNode {
     return this.#node(async (run) => {
-      const fate = this.#messageFate;
-      if (fate instanceof MokvError) throw fate;
-      if (fate === 'answer') return run();
-      if (fate === 'die') {
+      const behavior = this.#messageBehavior;
+      if (behavior instanceof MokvError) throw behavior;
+      if (behavior === 'respond') return run();
+      if (behavior === 'crash') {
         await run();
         this.stop();
       }
@@ -288,7 +288,7 @@ export class FakeServer extends CannedServices {
     });
   }
 
-  #withFate(rpc: Rpc): Rpc {
+  #withBehavior(rpc: Rpc): Rpc {
     return {
       ...rpc,
       register: (server, gate) => {
@@ -325,7 +325,7 @@ export class FakeServer extends CannedServices {
       ...codec,
       deserialize: (bytes) => {
         this.calls.push(`pipelined ${mokv.v1.PipelineRequest.decode(bytes).operations.length}`);
-        this.#messageFate = this.fate('pipelined');
+        this.#messageBehavior = this.behavior('pipelined');
         return codec.deserialize(bytes);
       },
     };
@@ -344,11 +344,11 @@ export class FakeServer extends CannedServices {
       else call.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' });
       return isKnown;
     };
-    const begin = (call: Pick<UnaryCall, 'sendStatus'>): Fate => {
-      if (!admit(call)) return 'silence';
-      const fate = this.fate(method);
-      if (fate instanceof MokvError) call.sendStatus(toCallStatus(fate));
-      return fate;
+    const begin = (call: Pick<UnaryCall, 'sendStatus'>): Behavior => {
+      if (!admit(call)) return 'hang';
+      const behavior = this.behavior(method);
+      if (behavior instanceof MokvError) call.sendStatus(toCallStatus(behavior));
+      return behavior;
     };
     switch (handler.type) {
       case 'unary':
@@ -356,9 +356,9 @@ export class FakeServer extends CannedServices {
           type: 'unary',
           handle: async (call, message) => {
             const handle = this.isMoekv ? emulateMoekv(path, handler.handle) : handler.handle;
-            const fate = begin(call);
-            if (fate === 'answer') await handle(call, message);
-            if (fate === 'die') {
+            const behavior = begin(call);
+            if (behavior === 'respond') await handle(call, message);
+            if (behavior === 'crash') {
               await handle(withOverrides(call, { sendOnly: () => this.stop() }), message);
             }
           },
@@ -368,14 +368,14 @@ export class FakeServer extends CannedServices {
           type: 'serverStream',
           isEndless: handler.isEndless,
           handle: async (call, request) => {
-            const fate = begin(call.transport);
-            if (fate === 'stayOpen') {
+            const behavior = begin(call.transport);
+            if (behavior === 'stayOpen') {
               call.once('cancelled', () => this.calls.push(`${method} cancelled`));
               return handler.handle(withOverrides(call, { end: () => undefined }), request);
             }
-            // `die` allows two messages because a watch's first message has no items.
-            const messagesMax = fate === 'die' ? 2 : this.streamMessagesMax;
-            if (fate !== 'answer' && fate !== 'die') return;
+            // `crash` allows two messages because a watch's first message has no items.
+            const messagesMax = behavior === 'crash' ? 2 : this.streamMessagesMax;
+            if (behavior !== 'respond' && behavior !== 'crash') return;
             await handler.handle(cutOff(call, messagesMax), request);
           },
         };

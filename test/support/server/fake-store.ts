@@ -51,7 +51,7 @@ export class FakeStore extends FakeNode {
     this.apply({ type: 'delete', key: byteStringOfText(key) });
   }
 
-  endLease(leaseId: number): void {
+  revokeLease(leaseId: number): void {
     this.apply({ type: 'revokeLease', leaseId });
   }
 

@@ -62,7 +62,7 @@ import {
   FakeGossip,
   FakeInspection,
   FakeMembership,
-  lateAuthorization,
+  lazyAuthorization,
   localKeyChanges,
   unsharedState,
 } from './fake-ports.ts';
@@ -119,7 +119,7 @@ export class TestServer {
   readonly #identity: ServerIdentity;
   #authorization: Authorization | undefined;
   /** A lazy proxy for services that are constructed before the authorization is opened. */
-  readonly #access = lateAuthorization(() => this.authorization);
+  readonly #access = lazyAuthorization(() => this.authorization);
   #gate: Interceptor | undefined;
   #ownCalls: ForwardedCalls | undefined;
   #server: GrpcServer | undefined;

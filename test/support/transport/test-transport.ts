@@ -49,7 +49,7 @@ export function peersOnly(options: SecureContextOptions): TransportSecurity {
 }
 
 /** Resolves when the socket has closed, whatever the reason. */
-export async function closeOf(socket: Duplex): Promise<void> {
+export async function waitForClose(socket: Duplex): Promise<void> {
   if (!socket.closed) await new Promise<void>((resolve) => socket.once('close', () => resolve()));
 }
 

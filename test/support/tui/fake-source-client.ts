@@ -11,8 +11,8 @@ import { MokvError } from '../../../src/shared/errors.ts';
 import { compilePattern } from '../../../src/shared/keys/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 
-/** An injected failure. 'silence' makes the call hang until its deadline. */
-type Failure = MokvError | 'silence' | undefined;
+/** An injected failure. 'hang' makes the call hang until its deadline. */
+type Failure = MokvError | 'hang' | undefined;
 
 interface Call {
   readonly deadline?: number | undefined;
@@ -227,7 +227,7 @@ export class FakeSourceClient implements SourceClient {
   async #answer(method: string, argument: string, { deadline, signal }: Call): Promise<void> {
     this.asked.push(argument === '' ? method : `${method} ${argument}`);
     const failure = this.failures.get(`${method} ${argument}`) ?? this.failures.get(method);
-    if (failure === 'silence') await silence(deadline, signal);
+    if (failure === 'hang') await silence(deadline, signal);
     else if (failure !== undefined) throw failure;
   }
 

@@ -7,7 +7,7 @@ import { issueIdentity } from '../../../src/pki/authority.ts';
 import { readAuthority, writeCertificateAndKey } from '../../../src/pki/certificate-files.ts';
 import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { runCommand } from '../../support/cli/command-run.ts';
-import { corruptValue, newestIn } from '../../support/processes/broken-node.ts';
+import { corruptValue, newestFileIn } from '../../support/processes/broken-node.ts';
 import { currentProgram, type NodeProcess } from '../../support/processes/mokv-process.ts';
 import { createGossipCluster } from '../../support/processes/node-clusters.ts';
 import { PortForward } from '../../support/processes/port-forward.ts';
@@ -88,7 +88,7 @@ const situations: Situation[] = [
       await n3.run(['wait', '--applied', '1']);
       await n3.run(['raft', 'compact']);
       await restart(async () =>
-        corruptValue(await newestIn(join(home, 'n3', 'snapshots'), '.snap')),
+        corruptValue(await newestFileIn(join(home, 'n3', 'snapshots'), '.snap')),
       );
     },
     code: 'contents-differ',

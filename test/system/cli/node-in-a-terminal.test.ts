@@ -94,7 +94,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     const nodes = await childrenOf(pid);
     expect(nodes).toHaveLength(3);
     await at.type('quit\r');
-    await at.ends('ended with 0');
+    await at.showsAtEnd('ended with 0');
     expect(await at.flags()).toBe('0 1');
     for (const node of nodes) expect(await hasExited(node)).toBe(true);
     expect(await leftovers()).toEqual([]);
@@ -115,7 +115,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     }
     expect(await at.shows(/kept +yes/)).not.toContain('"level"');
     await at.type('q');
-    expect(await at.ends('ended with 0')).toBe('ended with 0');
+    expect(await at.showsAtEnd('ended with 0')).toBe('ended with 0');
     expect(await log()).toContain('"msg":"stopped"');
     const stdin = 'wait --ready -q; get kept';
     expect(await mokv(['serve', '--repl', ...ports], { env, stdin })).toMatchObject({
@@ -129,7 +129,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     const [node = 0] = await childrenOf(await at.pid());
     expect(node).toBeGreaterThan(1);
     process.kill(node, 'SIGKILL');
-    await at.ends('mokv: the node was killed by SIGKILL\nended with 69');
+    await at.showsAtEnd('mokv: the node was killed by SIGKILL\nended with 69');
     expect(await at.flags()).toBe('0 1');
   });
 
@@ -144,7 +144,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
       await at.type('1');
       await at.shows('x actions');
       await at.type('q');
-      await at.ends('> top\nn1*>');
+      await at.showsAtEnd('> top\nn1*>');
       expect(await at.flags()).toBe('0 1');
     }
     await at.type('.readonly on\rtop\r');
@@ -154,7 +154,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     await at.type('top\r');
     await at.shows(/"top" is not available/);
     await at.type('quit\r');
-    await at.ends('RO>');
+    await at.showsAtEnd('RO>');
     await at.type('get a\rexit\r');
     await at.shows(/twö\n.*exit\nended with 0/);
   });

@@ -38,11 +38,11 @@ describe('a graceful shutdown', () => {
       new SteadyWriter('w3', (key) => alone.set(key, Buffer.from(key))),
       new SteadyWriter('reads', () => alone.get('first')),
     ];
-    await allGoOn(writers);
+    await waitForAllWriters(writers);
     const leader = await cluster.leader();
     const name = cluster.nameOf(leader);
     expect(await leader.end('SIGTERM')).toBe(0);
-    await allGoOn(writers);
+    await waitForAllWriters(writers);
     await Promise.all(writers.map((writer) => writer.end()));
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
     const acknowledged = writers.slice(0, 3).flatMap((writer) => writer.acknowledged);
@@ -87,7 +87,7 @@ describe('a graceful shutdown', () => {
   });
 });
 
-async function allGoOn(writers: readonly SteadyWriter[]): Promise<void> {
+async function waitForAllWriters(writers: readonly SteadyWriter[]): Promise<void> {
   await Promise.all(writers.map((writer) => writer.waitForWrites(10)));
 }
 

@@ -46,7 +46,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
       env: { HOME: home, MOKV_ENDPOINTS: node.endpoint, ...env },
       showsDurations,
     });
-    await terminal.ends('n1*> ');
+    await terminal.showsAtEnd('n1*> ');
     return terminal;
   }
 
@@ -64,9 +64,9 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   it('runs single-line and multiline commands, and exits on Ctrl-D', async () => {
     const at = await shell();
     await at.type('get a; set -q k "two\r');
-    await at.ends('\n... ');
+    await at.showsAtEnd('\n... ');
     await at.type('lines"; get k; get none\r');
-    const screen = await at.ends('not found\nn1*> ');
+    const screen = await at.showsAtEnd('not found\nn1*> ');
     expect(screen).toBe(
       [
         ...['n1*> get a; set -q k "two', '... lines"; get k; get none', '1', 'two', 'lines'],
@@ -74,19 +74,19 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
       ].join('\n'),
     );
     await at.keys('C-d');
-    await at.ends('\nended with 0');
+    await at.showsAtEnd('\nended with 0');
   });
 
   it('shows and clears argument hints after the cursor', async () => {
     const at = await shell();
     await at.type('set');
-    await at.ends('n1*> set <key> [value]');
+    await at.showsAtEnd('n1*> set <key> [value]');
     await at.type(' k');
-    await at.ends('n1*> set k [value]');
+    await at.showsAtEnd('n1*> set k [value]');
     await at.keys('C-c');
-    await at.ends('n1*> set k^C\nn1*> ');
+    await at.showsAtEnd('n1*> set k^C\nn1*> ');
     await at.type('leader show --server-name ');
-    await at.ends('n1*> leader show --server-name <name>');
+    await at.showsAtEnd('n1*> leader show --server-name <name>');
   });
 
   it('completes commands, flags and keys', async () => {
@@ -98,7 +98,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
       const upToMark = /n1\*> (.*)\?.*$/;
       const screen = await at.shows(upToMark);
       await at.keys('C-c');
-      await at.ends('^C\nn1*> ');
+      await at.showsAtEnd('^C\nn1*> ');
       return upToMark.exec(screen)?.[1];
     };
     // Poll, because Tab completion may time out on a busy machine.
@@ -108,20 +108,20 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await expect.poll(() => completed('get lon')).toBe('get long/');
     await expect.poll(() => completed('get long/')).toBe('get long/key ');
     await at.type('.complete keys off\r');
-    await at.ends('off\nn1*> ');
+    await at.showsAtEnd('off\nn1*> ');
     expect(await completed('get lon')).toBe('get lon');
   });
 
   it('saves history to a private file and searches it with Ctrl-R', async () => {
     const first = await shell();
     await first.type('get "a\r');
-    await first.ends('... ');
+    await first.showsAtEnd('... ');
     await first.type('"\r');
-    await first.ends('n1*> ');
+    await first.showsAtEnd('n1*> ');
     await first.type(' get a\r');
-    await first.ends('1\nn1*> ');
+    await first.showsAtEnd('1\nn1*> ');
     await first.keys('C-d');
-    await first.ends('ended with 0');
+    await first.showsAtEnd('ended with 0');
     const path = join(home, '.local', 'state', 'mokv', 'history');
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect(await readFile(path, 'utf8')).toBe('get "a\\n"\n');
@@ -129,42 +129,42 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     const second = await shell();
     await second.keys('C-r');
     await second.type('get');
-    await second.ends('n1*> get "a\\n"\nbck-i-search: get_');
+    await second.showsAtEnd('n1*> get "a\\n"\nbck-i-search: get_');
     await second.keys('Enter');
-    await second.ends('not found\nn1*> ');
+    await second.showsAtEnd('not found\nn1*> ');
   });
 
   it('saves no history with MOKV_HISTFILE=/dev/null', async () => {
     const at = await shell({ MOKV_HISTFILE: '/dev/null' });
     await at.type('get a\r');
-    await at.ends('1\nn1*> ');
+    await at.showsAtEnd('1\nn1*> ');
     await at.keys('Up');
-    await at.ends('n1*> get a');
+    await at.showsAtEnd('n1*> get a');
     await expect(stat(join(home, '.local'))).rejects.toThrow('ENOENT');
   });
 
   it('remembers settings', async () => {
     const first = await shell();
     await first.type(':set mode json\r');
-    await first.ends('n1*> ');
+    await first.showsAtEnd('n1*> ');
     await first.keys('C-d');
-    await first.ends('ended with 0');
+    await first.showsAtEnd('ended with 0');
     await first.close();
     const second = await shell();
     await second.type('get a\r');
-    await second.ends('"value":"1"}\nn1*> ');
+    await second.showsAtEnd('"value":"1"}\nn1*> ');
   });
 
   it('cancels a command on Ctrl-C without exiting', async () => {
     const at = await shell();
     await at.type('wait --nodes 9\r');
-    await at.ends('wait --nodes 9');
+    await at.showsAtEnd('wait --nodes 9');
     await at.keys('C-c');
-    await at.ends('^C\nn1*> ');
+    await at.showsAtEnd('^C\nn1*> ');
     await at.keys('C-c');
     await at.keys('C-c');
     await at.type('get a\r');
-    await at.ends('1\nn1*> ');
+    await at.showsAtEnd('1\nn1*> ');
   });
 
   it('cancels a command on Ctrl-C while the history is being saved', async () => {
@@ -178,35 +178,35 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     expect(await readFile(history, 'utf8')).toBe('set canceled 1\n');
     await rm(history);
     await at.type('get canceled\r');
-    await at.ends('^C\nn1*> get canceled\nmokv: key "canceled" not found\nn1*> ');
+    await at.showsAtEnd('^C\nn1*> get canceled\nmokv: key "canceled" not found\nn1*> ');
   });
 
   it('lets a prompt be declined or canceled', async () => {
     const at = await shell();
     await at.type('member remove n1\r');
-    await at.ends('[y/N] ');
+    await at.showsAtEnd('[y/N] ');
     await at.type('no\r');
-    await at.ends('nothing was changed\nn1*> ');
+    await at.showsAtEnd('nothing was changed\nn1*> ');
     await at.type('member remove n1\r');
-    await at.ends('[y/N] ');
+    await at.showsAtEnd('[y/N] ');
     await at.type('ye');
     await at.keys('C-c');
-    await at.ends('[y/N] ye^C\nn1*> ');
+    await at.showsAtEnd('[y/N] ye^C\nn1*> ');
   });
 
   it.each(['Enter', 'C-c'])('excludes time spent at a prompt that ends with %s', async (key) => {
     const at = await shell({}, { showsDurations: true });
     await at.type(':set timing on\r');
-    await at.ends('s)\nn1*> ');
+    await at.showsAtEnd('s)\nn1*> ');
     const typedAt = performance.now();
     await at.type('member remove n1\r');
-    await at.ends('[y/N] ');
+    await at.showsAtEnd('[y/N] ');
     const beforeMs = performance.now() - typedAt;
     // Let some time pass before answering.
     for (const command of ['status', 'list', 'check']) await node.run([command]);
     const answeredAt = performance.now();
     await at.keys(key);
-    const screen = await at.ends('s)\nn1*> ');
+    const screen = await at.showsAtEnd('s)\nn1*> ');
     const [, amount, unit] = durationLine.exec(screen.split('[y/N]')[1] ?? '') ?? [];
     // Subtract the maximum rounding error.
     const shownMs = unit === 's' ? Number(amount) * 1000 - 100 : Number(amount) - 1;
@@ -216,14 +216,14 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   it('does not run pasted text until Enter', async () => {
     const at = await shell();
     await at.paste('set p 1\nget p\n');
-    await at.ends('n1*> set p 1; get p');
+    await at.showsAtEnd('n1*> set p 1; get p');
     await at.keys('C-c');
     const lines = Array.from({ length: 1000 }, (_, index) => `get paste-${index}`);
     await at.paste(`set p 2\n${lines.join('\n')}\n`);
-    await at.ends('n1*> [paste 1: 1001 lines]');
+    await at.showsAtEnd('n1*> [paste 1: 1001 lines]');
     expect(await node.run(['get', 'p'])).toMatchObject({ code: 3 });
     await at.keys('Enter');
-    await at.ends('not found\nn1*> ');
+    await at.showsAtEnd('not found\nn1*> ');
     expect(await node.run(['get', 'p'])).toMatchObject({ code: 0, stdout: '2' });
   });
 
@@ -235,18 +235,18 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await writeFile(pager, '#!/bin/sh\necho paged $(wc -l)\n', { mode: 0o700 });
     const at = await shell({ EDITOR: editor, PAGER: pager });
     await at.type('edit numbers\r');
-    await at.ends('how many');
+    await at.showsAtEnd('how many');
     await at.type('40\r');
-    await at.ends('created "numbers"\nn1*> ');
+    await at.showsAtEnd('created "numbers"\nn1*> ');
     await at.type('get numbers\r');
-    await at.ends('paged 42\nn1*> ');
+    await at.showsAtEnd('paged 42\nn1*> ');
     await at.type('watch a | echo $((6 * 7)) begun; cat\r');
     await at.shows('42 begun');
     await at.keys('C-c');
-    await at.ends('n1*> ');
+    await at.showsAtEnd('n1*> ');
     await rm(pager);
     await at.type('get numbers\r');
-    await at.ends('  40\n]\nn1*> ');
+    await at.showsAtEnd('  40\n]\nn1*> ');
     await at.paste('get a\nget a | cat\n');
     await at.keys('Enter');
     await at.shows('on a single line');
@@ -257,19 +257,19 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.type('set -q w 値値');
     await at.keys('Left', 'Left');
     await at.type('ü');
-    await at.ends('n1*> set -q w ü値値');
+    await at.showsAtEnd('n1*> set -q w ü値値');
     await at.keys('Enter');
-    await at.ends('n1*> ');
+    await at.showsAtEnd('n1*> ');
   });
 
   it('redraws the line when the window is resized', async () => {
     const at = await shell();
     await at.type('list some/long/prefix --limit 10 --after some/long/key');
     await at.resize(40, 10);
-    await at.ends('n1*> list some/long/prefix --limit 10 --\nafter some/long/key');
+    await at.showsAtEnd('n1*> list some/long/prefix --limit 10 --\nafter some/long/key');
     await at.resize(80, 24);
     await at.keys('C-c');
-    await at.ends('^C\nn1*> ');
+    await at.showsAtEnd('^C\nn1*> ');
   });
 
   it('prints once why it cannot connect, above the first prompt', async () => {
@@ -280,7 +280,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
         rows: 24,
         env: { HOME: home, MOKV_ENDPOINTS: node.endpoint },
       });
-      await terminal.ends('(no connection)> ');
+      await terminal.showsAtEnd('(no connection)> ');
       expect(await terminal.screen()).toMatch(/^mokv: .+\nhint: .+\n\(no connection\)>/);
     } finally {
       await node.start();
@@ -290,8 +290,8 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   it('reports a lost connection and the reconnect', async () => {
     const at = await shell();
     await node.end('SIGKILL');
-    await at.ends('(no connection)> ');
+    await at.showsAtEnd('(no connection)> ');
     await node.start();
-    await at.ends('reconnected to n1\nn1*> ');
+    await at.showsAtEnd('reconnected to n1\nn1*> ');
   });
 });

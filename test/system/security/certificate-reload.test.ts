@@ -13,7 +13,7 @@ import { CommandProcess, NodeProcess } from '../../support/processes/mokv-proces
 import { untilReady, untilVoters } from '../../support/processes/node-clusters.ts';
 import { SteadyWriter } from '../../support/processes/steady-writer.ts';
 import { RawClient } from '../../support/raw-client.ts';
-import { closeOf } from '../../support/transport/test-transport.ts';
+import { waitForClose } from '../../support/transport/test-transport.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 
@@ -211,7 +211,7 @@ describe('three nodes under steady writes', () => {
       ),
     );
     // By the time this client is disconnected, any old peer connections would have been closed too.
-    await closeOf(lingering);
+    await waitForClose(lingering);
     await node(0).logged('is no longer trusted');
     for (const { log } of nodes) expect(log).not.toMatch(/the CA for \\"n\d/);
     await expectNoLoss('dropped');

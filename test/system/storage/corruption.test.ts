@@ -6,7 +6,7 @@ import { api } from '../../../src/api/gen/messages.js';
 import { clusterService, kvService } from '../../../src/api/services.ts';
 import { flipBit } from '../../support/data-directory.ts';
 import { until } from '../../support/poll.ts';
-import { corruptValue, newestIn } from '../../support/processes/broken-node.ts';
+import { corruptValue, newestFileIn } from '../../support/processes/broken-node.ts';
 import type { NodeProcess } from '../../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
@@ -56,7 +56,7 @@ it('a node repairs a segment and a snapshot with a flipped bit, and can restart'
     ['log', '.entries'],
     ['snapshots', '.snap'],
   ] as const) {
-    const path = await newestIn(join(home, 'n2', directory), ending);
+    const path = await newestFileIn(join(home, 'n2', directory), ending);
     await flipBit(path, 40);
     await n2.logged(`"alarm":"mended-file","subject":"${path}"`);
     await n2.end('SIGKILL');
@@ -69,7 +69,7 @@ it('a node with a wrong value is marked diverged under load, and stops serving a
   const [n1, n2, n3] = nodes;
   await ask(n2, (raw) => raw.unary(clusterService.compact, {}));
   await n2.end('SIGKILL');
-  await corruptValue(await newestIn(join(home, 'n2', 'snapshots'), '.snap'));
+  await corruptValue(await newestFileIn(join(home, 'n2', 'snapshots'), '.snap'));
   n2.spawn();
   await n2.logged('"msg":"serving"');
   await ask(n1, (raw) =>

@@ -133,7 +133,7 @@ describe('a snapshot restore', () => {
       const last = await client.set(`${prefix}a`, text('after'));
       const size = await snapshotBytes();
       const { index: before } = await client.cluster.hash();
-      const { halfway, waitForWrites: goOn, read } = pauseHalfway(saved);
+      const { halfway, resume, read } = pauseHalfway(saved);
       // The client starts over after the kill. That fails here, so only the interrupted attempt could have an effect.
       const reads = [read()];
       const readOnce = () => {
@@ -146,7 +146,7 @@ describe('a snapshot restore', () => {
       await untilStaged(before);
       if (who === 'the leader') await cluster.changeLeader();
       else await cluster.restartAll();
-      goOn();
+      resume();
       const code = await restoring;
       expect(code).not.toBe('OK');
       expect(await contents(prefix)).toEqual([[`${prefix}a`, 'after', last.revision]]);
@@ -169,7 +169,7 @@ describe('a snapshot restore', () => {
     const saved = await save();
     await client.deleteRange({ prefix });
     const { index: before } = await client.cluster.hash();
-    const { halfway, waitForWrites: goOn, read } = pauseHalfway(saved);
+    const { halfway, resume, read } = pauseHalfway(saved);
     const restoring = client.cluster.restoreSnapshot({ read });
     await halfway;
     await untilStaged(before);
@@ -177,7 +177,7 @@ describe('a snapshot restore', () => {
     const follower = await cluster.follower();
     await follower.end('SIGKILL');
     await follower.start();
-    goOn();
+    resume();
     expect((await restoring).keys).toBeGreaterThanOrEqual(64);
     expect(await contents(prefix)).toHaveLength(64);
     expect(statesMatch(await cluster.states())).toBe(true);
@@ -200,17 +200,17 @@ describe('a snapshot restore', () => {
   }
 });
 
-/** Yields the first half of the data, then pauses until `goOn` is called. */
+/** Yields the first half of the data, then pauses until `resume` is called. */
 function pauseHalfway(data: readonly Uint8Array[]) {
   const halfway = Promise.withResolvers<void>();
-  const goOn = Promise.withResolvers<void>();
+  const resume = Promise.withResolvers<void>();
   async function* read(): AsyncGenerator<Uint8Array> {
     yield* data.slice(0, data.length / 2);
     halfway.resolve();
-    await goOn.promise;
+    await resume.promise;
     yield* data.slice(data.length / 2);
   }
-  return { halfway: halfway.promise, waitForWrites: goOn.resolve, read };
+  return { halfway: halfway.promise, resume: resume.resolve, read };
 }
 
 /** Waits until several restore commands are in the log. */

@@ -205,7 +205,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
       60_000,
     );
     await at.keys('q');
-    await at.ends('ended with 0');
+    await at.showsAtEnd('ended with 0');
     const written = await readFile(path, 'utf8');
     expect(written).not.toContain('\x1b[2J');
     expect(written).not.toContain('\x1b[3J');
@@ -243,7 +243,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     const env = { HOME: home, MOKV_ENDPOINTS: endpoints, PS1: '$ ' };
     terminal = await Terminal.start('bash --norc -i', { columns: 80, rows: 24, env });
-    await terminal.ends('$ ');
+    await terminal.showsAtEnd('$ ');
     await terminal.type(`${process.execPath} ${binary} top\r`);
     await terminal.shows('quorum 3/3');
     await terminal.keys('C-z');
@@ -256,7 +256,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     expect(await terminal.flags()).toBe('1 0');
     expect(await terminal.reportsMouse()).toBe(true);
     await terminal.keys('q');
-    await terminal.ends('$ ');
+    await terminal.showsAtEnd('$ ');
     expect(await terminal.flags()).toBe('0 1');
     expect(await terminal.reportsMouse()).toBe(false);
   });

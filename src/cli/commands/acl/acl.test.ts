@@ -7,7 +7,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
@@ -20,7 +20,7 @@ let second: FakeServer;
 let policies: [string, string];
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -66,7 +66,7 @@ describe('acl', () => {
         "mokv: al may not admin the cluster\nhint: run 'mokv acl explain' with the same arguments to see why\n",
     });
     expect((await mokv('acl test al admin -j')).stdout).toBe('{"allowed":false,"rules":[]}\n');
-    first.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
+    first.behavior = () => new MokvError('PERMISSION_DENIED', 'you may not');
     expect(await mokv('acl test al admin')).toMatchObject({ exit: 5 });
   });
 

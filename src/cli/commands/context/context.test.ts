@@ -6,7 +6,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Environment } from '../../framework/environment.ts';
 
@@ -15,7 +15,7 @@ let file: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   file = join(home, '.config', 'mokv', 'config.yaml');
 });
 
@@ -228,7 +228,7 @@ describe('the resolved connection', () => {
     });
     const message = `n1 belongs to cluster ${other}, but the client expects cluster ${own}`;
     const metadata = { reason: 'other-cluster' };
-    server.fate = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
+    server.behavior = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
     expect(await mokv('get a')).toEqual({
       exit: 6,
       stdout: '',

@@ -5,7 +5,7 @@ import {
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
@@ -25,7 +25,7 @@ const n1 = {
 const n2 = { name: 'n2', status: 'failed', addr: '10.0.0.2:8401', tags: {}, incarnation: 1 };
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -202,8 +202,8 @@ describe('gossip keys', () => {
 
   it('succeeds with a warning if the members cannot be read', async () => {
     server.keyAnswers = [answered('n1', key)];
-    server.fate = (method) =>
-      method === 'members' ? new MokvError('INTERNAL', 'broken') : 'answer';
+    server.behavior = (method) =>
+      method === 'members' ? new MokvError('INTERNAL', 'broken') : 'respond';
     expect(await mokv(`gossip keys use ${key}`)).toEqual({
       exit: 0,
       stdout: 'n1: OK\n',
@@ -274,7 +274,7 @@ describe('gossip events', () => {
   });
 
   it('are printed as JSON until the timeout', async () => {
-    server.fate = () => 'stayOpen';
+    server.behavior = () => 'stayOpen';
     const { exit, stdout } = await mokv('gossip events -j --timeout 500ms');
     expect({
       exit,
@@ -293,7 +293,7 @@ describe('gossip events', () => {
   });
 
   it('continue with -f until interrupted', async () => {
-    server.fate = () => 'stayOpen';
+    server.behavior = () => 'stayOpen';
     const interruption = new AbortController();
     const following = mokv('gossip events -f --timeout 100ms', { signal: interruption.signal });
     await expect.poll(() => server.calls).toEqual(['events']);

@@ -106,7 +106,7 @@ describe('member list', () => {
     const expiry = Date.now() + 21.5 * 86_400_000;
     n2.status = { nodeId: 'n2', version: '1.0.0', certificateExpiryMs: expiry, appliedIndex: 119 };
     const silent = await cluster.another();
-    silent.fate = () => 'silence';
+    silent.behavior = () => 'hang';
     cluster.server.status = {
       ...cluster.server.status,
       servers: [
@@ -139,8 +139,8 @@ describe('member list', () => {
   });
 
   it('shows partial data without gossip', async () => {
-    cluster.server.fate = (method) =>
-      method === 'members' ? new MokvError('UNIMPLEMENTED', 'no such service') : 'answer';
+    cluster.server.behavior = (method) =>
+      method === 'members' ? new MokvError('UNIMPLEMENTED', 'no such service') : 'respond';
     const { exit, stdout } = await mokv('member list');
     expect({ exit, second: stdout.split('\n')[1] }).toEqual({
       exit: 0,

@@ -34,7 +34,7 @@ describe('member add, promote and demote', () => {
 
   it('report an unreachable node once, and add it when it starts', async () => {
     const refusals = [absent, absent];
-    cluster.server.fate = () => refusals.pop() ?? 'answer';
+    cluster.server.behavior = () => refusals.pop() ?? 'respond';
     expect(await mokv('member add n5 h:5')).toEqual({
       exit: 0,
       stdout: 'OK\n',
@@ -45,7 +45,7 @@ describe('member add, promote and demote', () => {
   });
 
   it('fail with that reason if there is no time to wait', async () => {
-    cluster.server.fate = () => absent;
+    cluster.server.behavior = () => absent;
     expect(await mokv('member add n5 h:5 --timeout 2s')).toEqual({
       exit: 6,
       stdout: '',
@@ -54,7 +54,7 @@ describe('member add, promote and demote', () => {
   });
 
   it("fail with the server's error", async () => {
-    cluster.server.fate = () =>
+    cluster.server.behavior = () =>
       new MokvError('CONDITION_FAILED', 'without n2 the cluster would lose quorum', {
         hint: 'add one',
       });
@@ -63,7 +63,7 @@ describe('member add, promote and demote', () => {
       stdout: '',
       stderr: 'mokv: without n2 the cluster would lose quorum\nhint: add one\n',
     });
-    cluster.server.fate = () => new MokvError('NOT_FOUND', 'member "n9" not found');
+    cluster.server.behavior = () => new MokvError('NOT_FOUND', 'member "n9" not found');
     expect((await mokv('member promote n9')).exit).toBe(3);
   });
 });

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../../test/support/cli/command-run.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
@@ -12,7 +12,7 @@ let server: FakeServer;
 let second: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -104,7 +104,7 @@ describe('node drain and undrain', () => {
   });
 
   it('reports the nodes that failed', async () => {
-    second.fate = () => new MokvError('PERMISSION_DENIED', 'you may not');
+    second.behavior = () => new MokvError('PERMISSION_DENIED', 'you may not');
     expect(await mokv('node undrain --all')).toEqual({
       exit: 5,
       stdout: 'n1: no longer drained\n',

@@ -358,7 +358,7 @@ it('starts from its own private cache, and only if the cluster is unreachable', 
   expect(modeOf('copy')).toBe(0o600);
   cluster.setKeys({ 'c/a': 'bad' });
   await expectRefusal(`${line} --env --validate false -- true`, 8, '--validate');
-  cluster.server.fate = () => new MokvError('PERMISSION_DENIED', 'denied');
+  cluster.server.behavior = () => new MokvError('PERMISSION_DENIED', 'denied');
   await expectRefusal(line, 5, 'denied');
   cluster.server.stop();
   expect(await run(line)).toMatchObject({ exit: 0, stdout: '1' });
@@ -381,7 +381,7 @@ it('keeps a key registered while the check passes, even if the key or lease is l
   cluster.store.delete('s/a');
   await skip(checkIntervalMs);
   await isRegistered(true);
-  cluster.store.endLease(cluster.store.items.get('s/a')?.leaseId ?? 0);
+  cluster.store.revokeLease(cluster.store.items.get('s/a')?.leaseId ?? 0);
   expect(cluster.store.items.has('s/a')).toBe(false);
   await skip(checkIntervalMs);
   await isRegistered(true);

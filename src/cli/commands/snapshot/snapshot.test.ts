@@ -9,14 +9,14 @@ import {
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
 import { snapshotParts } from '../../../../test/support/cli/snapshot-parts.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 
 let home: string;
 let dir: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
 });
 
 beforeEach(async () => {
@@ -191,12 +191,12 @@ it.each([
 
 it('restarts a save to a file after losing the server, but not a save to stdout', async () => {
   server.streamMessagesMax = 2;
-  server.fate = () => {
+  server.behavior = () => {
     if (server.calls.filter((call) => call === 'saveSnapshot').length === 3) {
       server.snapshot = snapshotParts({ later: '1' });
       server.streamMessagesMax = Number.POSITIVE_INFINITY;
     }
-    return 'answer';
+    return 'respond';
   };
   expect((await mokv('snapshot save -')).exit).toBe(6);
   const file = join(dir, 'x');

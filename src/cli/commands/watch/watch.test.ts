@@ -36,7 +36,7 @@ it('reports a compacted revision', async () => {
 
 it('reports disconnects and reconnects on stderr, even with JSON output', async () => {
   let stderr = (): string => '';
-  cluster.server.fate = (method) => (method === 'watch' ? behind : 'answer');
+  cluster.server.behavior = (method) => (method === 'watch' ? behind : 'respond');
   const running = cluster.run('watch w/ --from-rev 1 --count 1 -q -j', {
     started: (output) => {
       stderr = () => output.stderr.text;
@@ -44,7 +44,7 @@ it('reports disconnects and reconnects on stderr, even with JSON output', async 
   });
   await expect.poll(() => stderr(), { timeout: 10_000 }).not.toBe('');
   cluster.setKeys({ 'w/a': '1' });
-  cluster.server.fate = () => 'answer';
+  cluster.server.behavior = () => 'respond';
   expect(await running).toMatchObject({
     exit: 0,
     stdout: expect.stringMatching(/^{.*"key":"w\/a".*}\n$/),
@@ -69,7 +69,7 @@ describe('--idle', () => {
     const reads = () => cluster.calls.filter((method) => method === 'range').length;
     cluster.setKeys({ 'w/a': '1' });
     // Let the watch connect only after the idle timeout has fired and the command has read the revision.
-    cluster.server.fate = (method) => (method === 'watch' && reads() < 2 ? behind : 'answer');
+    cluster.server.behavior = (method) => (method === 'watch' && reads() < 2 ? behind : 'respond');
     expect(await cluster.run('watch w/ --from-rev 1 --idle 100ms')).toMatchObject({
       exit: 0,
       stdout: '1\tset\tw/a\t1\n',
@@ -77,10 +77,10 @@ describe('--idle', () => {
   });
 
   it('fails if the cluster revision cannot be read', async () => {
-    cluster.server.fate = (method) =>
+    cluster.server.behavior = (method) =>
       method === 'range' && cluster.calls.includes('watch')
         ? new MokvError('NO_LEADER', 'no leader is known')
-        : 'answer';
+        : 'respond';
     const { exit, stderr } = await cluster.run('watch w/ --idle 100ms --timeout 1s');
     expect(stderr).toContain('mokv: cannot check for changes: no leader is known');
     expect(exit).toBe(6);

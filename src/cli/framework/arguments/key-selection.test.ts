@@ -85,9 +85,9 @@ describe('a pattern in place of a key or a prefix', () => {
 
   it('is rejected by delete and watch only in interactive use', async () => {
     const lines = ['watch z* --idle 1ms', 'delete *', 'delete none a/*'];
-    const person = { stdin: 'terminal', showsMessages: true };
+    const person = { stdin: 'terminal', isStderrTty: true };
     await expectOfEach(lines, { exit: 2, stdout: '', stderr }, person);
-    for (const script of [{ stdin: 'terminal' }, { showsMessages: true }]) {
+    for (const script of [{ stdin: 'terminal' }, { isStderrTty: true }]) {
       await expectOfEach(lines, { exit: 0, stderr }, script);
     }
     expect(cluster.store.items.size).toBe(5);

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../../test/support/free-port.ts';
-import { FakeServer, makeIdentities } from '../../../../test/support/server/fake-server.ts';
+import { createIdentities, FakeServer } from '../../../../test/support/server/fake-server.ts';
 
 let home: string;
 let server: FakeServer;
 
 beforeAll(async () => {
-  home = await makeIdentities();
+  home = await createIdentities();
   server = await new FakeServer({ home }).start();
   server.status = { servers: [{ id: 'n1' }, { id: 'n2' }] };
   await mkdir(join(home, '.config', 'mokv'), { recursive: true });

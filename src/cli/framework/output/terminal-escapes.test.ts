@@ -4,7 +4,7 @@ import { clearLine } from './progress.ts';
 
 const node = nodeForEachTest({ sharesClient: true });
 const text = 'a\x1b]0;title\x07\x9b2J\u202ez';
-const terminal = { isTerminal: true, showsMessages: true, typed: 'n\n' };
+const terminal = { isTerminal: true, isStderrTty: true, typed: 'n\n' };
 const decoded = (output: string): string => Buffer.from(output, 'latin1').toString();
 
 const lines = [

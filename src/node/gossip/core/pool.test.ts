@@ -54,7 +54,7 @@ describe('a pool', () => {
     expect(pool.runUntil(isOver, 15_000)).toBeDefined();
     pool.kill(leaver);
     pool.run(30_000);
-    expect(pool.allSee('n3', 'left')).toBe(true);
+    expect(pool.allHaveStatus('n3', 'left')).toBe(true);
     expect(membersOf(pool, 'memberFailed')).toEqual([]);
   });
 
@@ -64,7 +64,7 @@ describe('a pool', () => {
   ])('of %i members detects a failure within %i ms', (size, msMax) => {
     const { pool, node } = poolOf(size);
     pool.kill(node(1));
-    expect(pool.runUntil(() => pool.allSee('n1', 'failed'), msMax)).toBeDefined();
+    expect(pool.runUntil(() => pool.allHaveStatus('n1', 'failed'), msMax)).toBeDefined();
     expect(membersOf(pool, 'memberFailed')).toEqual(['n1']);
   });
 
@@ -78,14 +78,14 @@ describe('a pool', () => {
         pool.run(8000);
       }
       pool.kill(old);
-      expect(pool.runUntil(() => pool.allSee('n2', how), 15_000)).toBeDefined();
+      expect(pool.runUntil(() => pool.allHaveStatus('n2', how), 15_000)).toBeDefined();
       // A probe of the old process that is still in flight would cause a second refutation.
       pool.run(5000);
       const back = pool.start('n2');
       pool.join(back, first);
-      expect(pool.runUntil(() => pool.allSee('n2', 'alive'), 3000)).toBeDefined();
+      expect(pool.runUntil(() => pool.allHaveStatus('n2', 'alive'), 3000)).toBeDefined();
       pool.run(60_000);
-      expect(pool.allSee('n2', 'alive')).toBe(true);
+      expect(pool.allHaveStatus('n2', 'alive')).toBe(true);
       expect(back.gossip.status().incarnation).toBe(2);
     },
   );
@@ -180,9 +180,9 @@ describe('a pool', () => {
     const bytes = encodeMessage({ type: 'user', payload: encodeSerfMessage(intent) });
     pool.input(node(4), () => node(4).gossip.receive(node(0).endpoint, bytes, pool.now));
     expect(statusAt(node(4), 'n2')).toBe('leaving');
-    expect(pool.runUntil(() => pool.allSee('n2', 'alive'), 5000)).toBeDefined();
+    expect(pool.runUntil(() => pool.allHaveStatus('n2', 'alive'), 5000)).toBeDefined();
     pool.run(90_000);
-    expect(pool.allSee('n2', 'alive')).toBe(true);
+    expect(pool.allHaveStatus('n2', 'alive')).toBe(true);
   });
 
   it('forms again from the snapshot files of its members, each with one other member', () => {
@@ -242,6 +242,6 @@ describe('a pool', () => {
     };
     const { pool, node } = poolOf(5, { settings });
     pool.kill(node(1));
-    expect(pool.runUntil(() => pool.allSee('n1', 'failed'), 25_000)).toBeDefined();
+    expect(pool.runUntil(() => pool.allHaveStatus('n1', 'failed'), 25_000)).toBeDefined();
   });
 });

@@ -83,7 +83,7 @@ function reopened(store: Store): Store {
   return reader.finish();
 }
 
-const keptOf = (store: Store) =>
+const retainedOf = (store: Store) =>
   Array.from(store.retention.kept.in(resolveRangeSpec({})), ({ item }) =>
     item.version ? item.value : 'gap',
   );
@@ -200,7 +200,7 @@ describe('retention', () => {
     const store = newStore();
     apply(store, rule('a', 3), rule('a/', 1));
     for (const value of '12345') apply(store, set('a', value), set('a/b', value), set('b', value));
-    expect(keptOf(store)).toEqual(['gap', '3', '4', 'gap']);
+    expect(retainedOf(store)).toEqual(['gap', '3', '4', 'gap']);
     expect(store.bytes).toBeGreaterThan(100);
     apply(store, rule('a', 0), rule('a/', 0));
     expect(store.bytes).toBe(8);
@@ -219,9 +219,9 @@ describe('retention', () => {
     );
     expect(store.nextExpiryMs).toBe(30);
     apply(store, set('b', '4'), expire);
-    expect(keptOf(store)).toEqual(['1', '2', '3']);
+    expect(retainedOf(store)).toEqual(['1', '2', '3']);
     apply(store, expire);
-    expect([keptOf(store), store.nextExpiryMs]).toEqual([['3'], undefined]);
+    expect([retainedOf(store), store.nextExpiryMs]).toEqual([['3'], undefined]);
   });
 
   it.each([rangeOfKey(text('a')), rangeOfPrefix(text('a'))])(
@@ -240,7 +240,7 @@ describe('retention', () => {
       const { outcomes } = apply(store, { type: 'purge', ...ends });
       expect(outcomes).toMatchObject([{ compactedRevision: 3 }]);
       expect(snapshotOf(store).includes('secret')).toBe(false);
-      expect([keptOf(store).at(-1), store.get(text('a'))?.value]).toEqual(['1', 'ok']);
+      expect([retainedOf(store).at(-1), store.get(text('a'))?.value]).toEqual(['1', 'ok']);
     },
   );
 
@@ -251,7 +251,7 @@ describe('retention', () => {
     apply(target, rule('b', 5), set('b', '3'), set('b', '4'), stage);
     const store = reopened(target);
     apply(store, finish);
-    expect([keptOf(store), store.retention.rules.map(({ prefix }) => prefix)]).toEqual([
+    expect([retainedOf(store), store.retention.rules.map(({ prefix }) => prefix)]).toEqual([
       ['1'],
       ['a', 'b'],
     ]);

@@ -5,11 +5,11 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { heartbeat } from '../../../../test/support/transport/example-messages.ts';
 import {
-  closeOf,
   responseEnvelope,
   some,
   TestPeers,
   type TestTransport,
+  waitForClose,
 } from '../../../../test/support/transport/test-transport.ts';
 import { limits } from './raft-listener.ts';
 import { encodeRequest } from './request-codec.ts';
@@ -96,7 +96,7 @@ describe('without TLS', () => {
     const socket = connect(two.port, '127.0.0.1');
     socket.resume();
     socket.write('\x01mokv-rant');
-    await closeOf(socket);
+    await waitForClose(socket);
     await until('the refusal', () => some(two.events));
     expect(two.events).toEqual([
       expect.objectContaining({
@@ -122,7 +122,7 @@ describe('without TLS', () => {
         socket.on('data', (chunk) => heard.push(chunk));
         socket.write(Buffer.of(1));
         socket.end(said);
-        await closeOf(socket);
+        await waitForClose(socket);
         expect(Buffer.concat(heard).includes('n2')).toBe(false);
       }),
       { numRuns: 100 },
@@ -150,7 +150,7 @@ describe('without TLS', () => {
     const socket = connect(two.port, '127.0.0.1');
     socket.resume();
     socket.write(Buffer.of(1));
-    await closeOf(socket);
+    await waitForClose(socket);
     await until('the refusal', () => some(two.events));
     expect(two.events).toEqual([
       expect.objectContaining({ reason: 'connection closed before the first request' }),

@@ -4,13 +4,13 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { successResponse } from '../../../../test/support/transport/example-messages.ts';
 import {
-  closeOf,
   dialRaw,
   peersOnly,
   some,
   TestPeers,
   type TestTransport,
   testPki,
+  waitForClose,
 } from '../../../../test/support/transport/test-transport.ts';
 import { limits } from './raft-listener.ts';
 import { encodeRequest } from './request-codec.ts';
@@ -40,7 +40,7 @@ describe('admission', () => {
   it('closes the connection of a client certificate without reading a byte of Raft', async () => {
     const two = await peers.start('n2');
     const socket = await dialRaw(two.port, await peers.pki.issue({ type: 'client', user: 'root' }));
-    const closed = closeOf(socket);
+    const closed = waitForClose(socket);
     const answered: unknown[] = [];
     socket.on('data', (chunk) => answered.push(chunk));
     socket.write(vote(two));
@@ -62,7 +62,7 @@ describe('admission', () => {
     for (let attempt = 0; attempt < 5; attempt += 1) {
       const socket = await dialRaw(two.port, client);
       socket.resume();
-      await closeOf(socket);
+      await waitForClose(socket);
     }
     expect(two.events).toHaveLength(1);
   });
@@ -75,7 +75,7 @@ describe('admission', () => {
       const socket = await dialRaw(two.port, { ...stranger, ...(ca === undefined ? {} : { ca }) });
       socket.on('data', () => {});
       socket.write(vote(two));
-      await closeOf(socket);
+      await waitForClose(socket);
     }
     expect(two.messages).toEqual([]);
   });
@@ -87,7 +87,7 @@ describe('admission', () => {
     socket.write(vote(two, 'n1'));
     await until('the own vote to arrive', () => some(two.requests));
     socket.write(vote(two, 'n3'));
-    await closeOf(socket);
+    await waitForClose(socket);
     expect(two.requests).toHaveLength(1);
   });
 
@@ -97,7 +97,7 @@ describe('admission', () => {
     const answered: unknown[] = [];
     socket.on('data', (chunk) => answered.push(chunk));
     socket.write(Buffer.of(9, 0x80));
-    await closeOf(socket);
+    await waitForClose(socket);
     expect(answered).toEqual([]);
     expect(two.events).toContainEqual(
       expect.objectContaining({

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { OpensslAuthority } from '../../../../test/support/openssl-authority.ts';
-import { closeOf } from '../../../../test/support/transport/test-transport.ts';
+import { waitForClose } from '../../../../test/support/transport/test-transport.ts';
 import { Revocations } from './revocations.ts';
 
 /** A root CA and an intermediate CA, which issues the certificate of a user. */
@@ -63,7 +63,7 @@ it('closes and rejects connections whose CA is revoked', async () => {
   for (const socket of sockets) expect(revocations.checkConnection(socket, shared)).toBeUndefined();
   await revoke('office');
   await revocations.load();
-  for (const socket of sockets) await closeOf(socket);
+  for (const socket of sockets) await waitForClose(socket);
   const reason = 'the certificate of "office" has been revoked';
   expect(closed).toEqual([[reason, 2]]);
   const late = await dial();

@@ -3,7 +3,7 @@ import { connect } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
-import { closeOf } from '../../../../test/support/transport/test-transport.ts';
+import { waitForClose } from '../../../../test/support/transport/test-transport.ts';
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -218,7 +218,7 @@ describe('an HTTP/1.1 connection', () => {
   it('is closed when too many requests wait', async () => {
     const socket = (await open()).on('error', () => {}).resume();
     socket.write(get('/version').repeat(200));
-    await closeOf(socket);
+    await waitForClose(socket);
     expect(server.calls.length).toBeLessThan(200);
   });
 

@@ -7,7 +7,7 @@ import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { callMemory } from '../../../../test/support/server/call-memory.ts';
 import { HttpClient } from '../../../../test/support/server/http-client.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
-import { closeOf } from '../../../../test/support/transport/test-transport.ts';
+import { waitForClose } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
 import { ConnectionScheduler } from '../../runtime/pacer/connection-scheduler.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
@@ -103,7 +103,7 @@ it('closes only connections with an incomplete HTTP/2 preface after 20 seconds',
 async function closed(socket: Socket): Promise<void> {
   socket.on('error', () => {}); // a reset also counts as closed
   socket.resume();
-  await closeOf(socket);
+  await waitForClose(socket);
 }
 
 it.each([

@@ -4,9 +4,9 @@ import {
   dead,
   GossipCore,
   peerEndpoint,
-  saneVsn,
   selfName,
   suspect,
+  validVsn,
 } from '../../../../../test/support/gossip/gossip-core.ts';
 import { encodeTags } from '../codec/tags.ts';
 
@@ -22,7 +22,7 @@ describe('an alive message', () => {
       status: 'alive',
       statusLTime: 0,
       incarnation: 7,
-      vsn: saneVsn,
+      vsn: validVsn,
     };
     expect(core.events).toEqual([{ type: 'memberJoin', member }]);
     expect(core.records).toEqual([{ type: 'alive', name: 'n2', endpoint: peerEndpoint(2) }]);

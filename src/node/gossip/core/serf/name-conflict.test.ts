@@ -3,8 +3,8 @@ import {
   alive,
   GossipCore,
   peerEndpoint,
-  saneVsn,
   selfName,
+  validVsn,
 } from '../../../../../test/support/gossip/gossip-core.ts';
 import { encodeSerfMessage } from '../codec/serf-codec.ts';
 import type { Ping } from '../messages.ts';
@@ -20,7 +20,7 @@ function contested() {
   const query = core.advance(200).sentOf('query')[0]?.message;
   const vote = (from: string, believed: number) => {
     const about = { name: selfName, ...peerEndpoint(believed), tags: new Map(), status: 1 };
-    const member = { ...about, vsn: saneVsn };
+    const member = { ...about, vsn: validVsn };
     const payload = encodeSerfMessage({ type: 'conflictResponse', member });
     core.receiveSerf({
       type: 'queryResponse',

@@ -3,8 +3,8 @@ import {
   alive,
   GossipCore,
   peerEndpoint,
-  saneVsn,
   selfName,
+  validVsn,
 } from '../../../../../test/support/gossip/gossip-core.ts';
 import { encodeSerfMessage } from '../codec/serf-codec.ts';
 import type { KeyResponse, Query, QueryResponse } from '../messages.ts';
@@ -258,7 +258,7 @@ describe('an internal query', () => {
     for (const [id, name] of ['n2', 'n9', selfName].entries()) {
       node.receiveSerf(query({ id, name: '_serf_conflict', payload: Buffer.from(name) }));
     }
-    const member = { name: 'n2', ...peerEndpoint(2), tags: new Map(), status: 1, vsn: saneVsn };
+    const member = { name: 'n2', ...peerEndpoint(2), tags: new Map(), status: 1, vsn: validVsn };
     const answers = node.sentOf('queryResponse').map(({ message }) => message.payload);
     expect(answers).toEqual([
       encodeSerfMessage({ type: 'conflictResponse', member }),
