@@ -2,12 +2,12 @@ import { entryTypes, noBytes } from '../../src/node/raft/entry.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../src/node/storage/open-storage.ts';
 import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
-import { createRng } from './dice.ts';
 import { Clock } from './machine/clock.ts';
 import { dataDir } from './machine/data-directory.ts';
+import { createRng } from './rng.ts';
 import { Scheduler } from './scheduler.ts';
-import { interceptBuiltins } from './system/divert-node.ts';
 import { Directory } from './system/files.ts';
+import { interceptBuiltins } from './system/intercept-builtins.ts';
 import { currentSystem, type System } from './system/system.ts';
 
 // Tests double crashes exhaustively, since random seeds rarely reach them. Kills a node at each sync of its first run,

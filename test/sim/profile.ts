@@ -4,7 +4,6 @@ import {
   withLogBytes,
 } from '../../src/node/raft/settings.ts';
 import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
-import { createRng, type Rng } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import {
   type FaultClassName,
@@ -12,6 +11,7 @@ import {
   faultClassNames,
   persistentFault,
 } from './faults/fault-classes.ts';
+import { createRng, type Rng } from './rng.ts';
 
 /** The parameters of a run, derived from its seed. */
 export interface Profile {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../support/run-length.ts';
-import { createRng } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
 import { blockedLinks } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
+import { createRng } from './rng.ts';
 import { runInSubprocess } from './run-in-subprocess.ts';
 import { Scheduler } from './scheduler.ts';
 

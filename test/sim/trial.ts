@@ -3,8 +3,8 @@ import type { ClusterObserver } from './checkers/cluster-observer.ts';
 import { Liveness, type Situation } from './checkers/liveness.ts';
 import { Violation } from './checkers/violation.ts';
 import { LivenessWriter } from './clients/liveness-writer.ts';
-import type { Rng } from './dice.ts';
 import type { Machine } from './machine/machine.ts';
+import type { Rng } from './rng.ts';
 import type { RunningProcess, World } from './world.ts';
 
 const limits = {

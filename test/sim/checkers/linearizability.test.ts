@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
-import { createRng, type Rng } from '../dice.ts';
 import type { Answer, Call, Expected, Operation } from '../history.ts';
+import { createRng, type Rng } from '../rng.ts';
 import { checkKeys } from './keys.ts';
 import { linearizability } from './linearizable.ts';
 import { zoneProblem } from './zones.ts';

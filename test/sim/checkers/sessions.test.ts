@@ -7,7 +7,7 @@ import { pack } from '../../../src/node/kv/tree/packed-item.ts';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { ChangeStream } from './change-stream.ts';
-import { ExactlyOnceChecker } from './requests-once.ts';
+import { ExactlyOnceChecker } from './exactly-once.ts';
 import { StaleReads } from './stale-reads.ts';
 import { StateHistory } from './state-history.ts';
 

@@ -1,8 +1,8 @@
 import type { CommandOutcome } from '../../../src/node/kv/commands/command.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import { Violation } from '../checkers/violation.ts';
-import type { Rng } from '../dice.ts';
 import type { Answer, Call, History, Operation } from '../history.ts';
+import type { Rng } from '../rng.ts';
 import type { RunningProcess, SimMachine, World } from '../world.ts';
 import { answerOfError, createResponseGuard, get, itemOf, keyOf, leaderOf } from './answers.ts';
 

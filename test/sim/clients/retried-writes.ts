@@ -1,8 +1,8 @@
 import type { Command } from '../../../src/node/kv/commands/command.ts';
 import type { Condition } from '../../../src/node/kv/commands/condition.ts';
-import type { Rng } from '../dice.ts';
 import type { Answer, Call, Expected } from '../history.ts';
 import type { Profile } from '../profile.ts';
+import type { Rng } from '../rng.ts';
 import { keyOf } from './answers.ts';
 import { unrecordedCommand } from './unrecorded-command.ts';
 

@@ -2,8 +2,8 @@ import { mokv } from '../../../src/api/gen/messages.js';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import { rangeOfKey, rangeOfPrefix } from '../../../src/node/kv/key-range.ts';
 import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
-import type { Rng } from '../dice.ts';
 import { unrecordedPrefix } from '../history.ts';
+import type { Rng } from '../rng.ts';
 import { keyOf } from './answers.ts';
 
 const { EQUAL, LESS, GREATER } = mokv.v1.Compare.Relation;

@@ -1,5 +1,5 @@
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
-import type { Rng } from '../dice.ts';
+import type { Rng } from '../rng.ts';
 import type {
   CrashPoint,
   DiskFailure,

@@ -2,8 +2,8 @@ import { batchableMoves } from '../../../src/node/membership/reconcile-steps.ts'
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { ServerChange } from '../../../src/node/raft/membership/membership.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
-import type { Rng } from '../dice.ts';
 import type { Machine } from '../machine/machine.ts';
+import type { Rng } from '../rng.ts';
 import type { RunningProcess, World } from '../world.ts';
 import type { MembershipChange } from './fault.ts';
 

@@ -1,4 +1,4 @@
-import type { Rng } from '../dice.ts';
+import type { Rng } from '../rng.ts';
 
 const limits = { lagMsMin: 1, lagMsMax: 10_000 } as const;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createRng } from '../dice.ts';
+import { createRng } from '../rng.ts';
 import { Directory, File } from './files.ts';
 
 /** Returns the distinct contents of file `f` across 100 runs of `work` followed by a power failure. */

@@ -1,4 +1,4 @@
-import type { Rng } from '../dice.ts';
+import type { Rng } from '../rng.ts';
 
 const limits = {
   /** The unit of atomic writes. Smaller than a real sector, which would rarely tear a frame. */
