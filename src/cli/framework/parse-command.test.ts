@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { commandPaths, loadProgram } from './commander-tree.ts';
 import { parseCommand } from './parse-command.ts';
@@ -156,4 +156,10 @@ it.each([
 
 it.each(['-e h:1 member lst', 'member lst -q'])('%s blames the subcommand', async (line) => {
   expect((await parse(line)).usageError?.message).toBe('unknown command "member lst"');
+});
+
+it('emits no process warning for a flag before a command with many subcommands', async () => {
+  using emitWarning = vi.spyOn(process, 'emitWarning');
+  await parse('-q cert expiry');
+  expect(emitWarning).not.toHaveBeenCalled();
 });

@@ -58,7 +58,8 @@ async function parseArguments(
 ): Promise<Omit<ParsedCommand, 'words' | 'name' | 'entry' | 'isJson' | 'isRaw'>> {
   const program = await loadProgram(context, [entry]);
   const options = commandPaths(program).flatMap(([, one]) => one.options);
-  const given = withFlags(line.rest, line.leading, options);
+  const distinct = new Map(options.map((option) => [option.flags, option]));
+  const given = withFlags(line.rest, line.leading, [...distinct.values()]);
   // Unlike commander's `isDefault`, this leaves a mistyped subcommand to be reported as one.
   const isImplied = /^-(?!(h|-help)$)/.test(given[0] ?? '-');
   const implied = isImplied ? defaultSubcommandOf(program.commands[0]) : undefined;
