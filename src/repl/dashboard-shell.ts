@@ -24,8 +24,7 @@ import { completeLine } from './editor/complete.ts';
 import { hintFor } from './editor/hint.ts';
 import { History, historyPath } from './editor/history.ts';
 import { runInteractiveLine } from './interpreter/interpreter.ts';
-import { noInput } from './session/no-input.ts';
-import { Session } from './session/session.ts';
+import { noInput, Session } from './session/session.ts';
 import { defaultSettings } from './session/settings.ts';
 
 const limits = {

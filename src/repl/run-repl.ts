@@ -7,8 +7,7 @@ import { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import { runScriptText } from './interpreter/interpreter.ts';
 import type { ScriptText } from './interpreter/run-script.ts';
-import { noInput } from './session/no-input.ts';
-import { Session } from './session/session.ts';
+import { noInput, Session } from './session/session.ts';
 
 export interface ShellRun {
   /** Commands to run instead of reading stdin. */

@@ -14,8 +14,7 @@ import { ReportedExit } from '../framework/exit-codes.ts';
 import { type FolderContext, keyToPaste } from '../framework/output/key-to-paste.ts';
 import { printNote } from '../framework/output/output.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
-import { firstInQueue, queueTtlFlag } from './shared/locks/queue.ts';
-import { graceFlag, runWhileHeld } from './shared/locks/run-while-held.ts';
+import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks/queue.ts';
 
 const flags = [
   queueTtlFlag,

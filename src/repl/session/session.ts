@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { commandIndex } from '../../cli/framework/arguments/command-name.ts';
 import { ClientPool } from '../../cli/framework/client-pool.ts';
 import {
@@ -17,7 +18,6 @@ import type { HostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withoutRepeat } from '../../terminal/shell-words.ts';
 import { ShellOutput } from '../output/command-output.ts';
-import { noInput } from './no-input.ts';
 import { defaultSettings, type Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
 import { Transactions } from './transaction.ts';
@@ -239,4 +239,13 @@ export class Session {
 function isCd(typed: readonly string[]): boolean {
   const words = withoutRepeat(typed);
   return words[commandIndex(words)]?.toLowerCase() === 'cd';
+}
+
+/** Creates a stdin that fails when read. An empty stream would be mistaken for an empty value. */
+export function noInput(message: string, hint = 'specify a value or a file'): Readable {
+  return new Readable({
+    read() {
+      this.destroy(new MokvError('USAGE', message, { hint }));
+    },
+  });
 }

@@ -1,9 +1,8 @@
 import { detailText, linesPerVersion } from '../screen/detail-text.ts';
 import { contentArea, detailArea, isTiny } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
-import { listedVersions } from '../state/selectors.ts';
-import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
-import { interruptAction, quitAction } from './interrupt.ts';
+import { interruptVerb, listedVersions } from '../state/selectors.ts';
+import type { Confirmation, DashboardState, Dialog, Setup } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
@@ -134,4 +133,32 @@ function scrollAction(state: DashboardState, key: KeyPress): KeyAction | undefin
   if (to === undefined) return undefined;
   if (dialog?.type === 'help') return scrolledAction(state, 'help', to);
   return detail && scrolledAction(state, 'detail', to);
+}
+
+const quitWarnings: Readonly<Partial<Record<NonNullable<Setup['host']>, string>>> = {
+  dev: 'Ctrl-C again to stop the cluster and delete its data (unless --keep)',
+  serve: 'press Ctrl-C again to stop the node and quit',
+};
+
+function interruptAction(state: DashboardState): KeyAction {
+  switch (interruptVerb(state)) {
+    case 'cancel':
+      return { type: 'dismissed' };
+    case 'stop':
+      return effect({ type: 'stopCommand' });
+    case 'clear':
+      return { type: 'promptEdited', text: '', cursor: 0 };
+    case 'unwatch':
+      return { type: 'watchEnded' };
+    case 'quit':
+      return quitAction(state);
+  }
+}
+
+/** Returns the quit action. If quitting would stop running nodes, the first Ctrl-C only shows a warning. */
+function quitAction({ setup, ui }: DashboardState): KeyAction {
+  const text = setup.host && quitWarnings[setup.host];
+  return text === undefined || ui.notice?.armsQuit
+    ? effect({ type: 'quit' })
+    : { type: 'noticed', notice: { severity: 'warning', text, armsQuit: true } };
 }

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { createAuthority, type Identity, issueIdentity } from '../../../pki/authority.ts';
 import { readUserAuthority } from '../../../pki/ca-directory.ts';
 import {
@@ -11,6 +11,7 @@ import {
 } from '../../../pki/certificate-files.ts';
 import { createIdentitySet, type GeneratedFiles } from '../../../pki/identity-set.ts';
 import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
+import { createNodeDirectories, nodeDirectory } from '../../../pki/node-directories.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -35,7 +36,6 @@ import {
 import { expiryCommand } from './expiry.ts';
 import { inspectCommand } from './inspect.ts';
 import { kubernetesCommand } from './kubernetes.ts';
-import { nodeCommand } from './node.ts';
 import { renewCommand } from './renew.ts';
 import { revocationsCommand } from './revocations.ts';
 import { revokeCommand } from './revoke.ts';
@@ -49,6 +49,8 @@ const initFlags = [
   flag('--node-name <name>', 'node name for peer.pem (defaults to the hostname)'),
   profilesFlag,
 ];
+
+const nodeFlags = [dirFlag, hostFlag, daysFlag(), profilesFlag];
 
 const caFlags = [dirFlag, forceFlag, profilesFlag];
 
@@ -86,7 +88,16 @@ export const command: GroupDeclaration = {
       schema: filesSchema,
       action: initDirectory,
     }),
-    node: nodeCommand,
+    node: defineCommand({
+      sentence: 'Create a certificate directory for each node, and a CA if needed.',
+      examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
+      exitCodes: [0, 2],
+      arguments: [argument('<nodes...>', "node names, matching each node's node-name")],
+      flags: nodeFlags,
+      connection: 'none',
+      schema: filesSchema,
+      action: issueNodeCertificates,
+    }),
     kubernetes: kubernetesCommand,
     ca: defineCommand({
       sentence: 'Create a certificate authority: ca.pem and ca-key.pem.',
@@ -225,4 +236,32 @@ function ifPresent({ force }: OptionsOf<typeof forceFlag>): 'replace' | 'refuse'
 async function printFiles(run: LocalRun, { made, kept }: GeneratedFiles): Promise<void> {
   const lines = [...kept.map((path) => `kept ${path}`), ...made.map((path) => `made ${path}`)];
   await printResult(run, { text: lines.join('\n'), record: { made, kept } });
+}
+
+async function issueNodeCertificates(
+  run: LocalRun<typeof nodeFlags>,
+  nodeIds: readonly string[],
+): Promise<void> {
+  const { options } = run;
+  const directory = resolveCertDir(run);
+  const files = await createNodeDirectories({
+    directory,
+    nodeIds,
+    hosts: options.host ?? [],
+    profiles: await loadProfiles(options),
+    validityMs: validityMsOf(options),
+    now: new Date(),
+  });
+  const folders = [...new Set(nodeIds)].map((nodeId) => nodeDirectory(directory, nodeId));
+  const lines = [
+    ...[directory, ...folders].map((folder) => formatDirectory(folder, files)),
+    `next: copy the files in ${nodeDirectory(directory, 'NAME')} to that node's cert-dir; its node-name (by default the hostname) must be NAME`,
+    `      keep ${join(directory, 'ca-key.pem')} off the nodes; clients need ca.pem, root-client.pem and root-client-key.pem`,
+  ];
+  await printResult(run, { text: lines.join('\n'), record: files });
+}
+
+function formatDirectory(folder: string, { made }: GeneratedFiles): string {
+  const names = made.filter((path) => dirname(path) === folder).map((path) => basename(path));
+  return names.length === 0 ? `kept ${folder} as it is` : `made in ${folder}: ${names.join(' ')}`;
 }

@@ -1,7 +1,10 @@
 import type { CallLimits } from '../../../../client/connection/call-limits.ts';
 import { peek } from '../../../../client/keys/read-keys.ts';
 import type { KvClient } from '../../../../client/kv-client.ts';
+import { Launcher } from '../../../../supervisor/process/launcher.ts';
 import { durationOption } from '../../../framework/arguments/flags.ts';
+import type { Run } from '../../../framework/command-context.ts';
+import { noteWriter } from '../../../framework/output/output.ts';
 /**
  * The --ttl flag for locks and elections. Each participant queues by creating a key under NAME/, attached to a lease
  * with this TTL.
@@ -18,4 +21,26 @@ export const queueTtlFlag = durationOption(
  */
 export async function firstInQueue(client: KvClient, name: string, call: CallLimits) {
   return (await peek(client, { prefix: `${name}/` }, call)).first;
+}
+
+export const graceFlag = durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s');
+
+interface GuardedProgram {
+  readonly words: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  readonly lost: AbortSignal;
+}
+
+/** Runs a program while a lock or leadership is held. Returns its exit code once it is safe to release the key. */
+export async function runWhileHeld(
+  run: Run<[typeof queueTtlFlag, typeof graceFlag]>,
+  { words, variables, lost }: GuardedProgram,
+): Promise<number> {
+  const { ttl, grace } = run.options;
+  await using launcher = await Launcher.open(run.signal, noteWriter(run));
+  // If mokv dies, the watchdog kills the program within a third of the TTL. Keep-alives leave at least two thirds of
+  // the TTL on the lease, so the program is gone before the lease expires.
+  const orphanedMsMax = ttl / 3;
+  return await launcher.startMain({ words, variables, end: lost, graceMs: grace, orphanedMsMax })
+    .exited;
 }
