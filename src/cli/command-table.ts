@@ -316,7 +316,7 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Manage users',
     group: 'Cluster',
     readOnly: ['list', 'show'],
-    load: () => import('./commands/user/user.ts'),
+    load: () => import('./commands/user.ts'),
   },
   {
     name: 'role',

@@ -14,7 +14,7 @@ import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
-import { callEach, successesOf } from './shared/cluster/call-nodes.ts';
+import { callEach, successesOf } from './shared/call-nodes.ts';
 import { mayListUsers } from './shared/users/due-credentials.ts';
 
 const limits = { responseTimeoutMs: 1000 } as const;

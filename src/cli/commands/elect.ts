@@ -12,7 +12,7 @@ import { exitCodeOfSignal, ReportedExit } from '../framework/exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
 import { renderValue, valueLine } from '../framework/output/value-output.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
-import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks/queue.ts';
+import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
 
 const flags = [
   flag('--observe', 'print the current leader and every leader change'),

@@ -18,7 +18,7 @@ import {
   resolveNode,
   successesOf,
   throwFailure,
-} from './shared/cluster/call-nodes.ts';
+} from './shared/call-nodes.ts';
 
 const limits = { retryMs: 1000 } as const;
 

@@ -13,7 +13,7 @@ import {
   type NodeOutcome,
   successesOf,
   throwFailure,
-} from './shared/cluster/call-nodes.ts';
+} from './shared/call-nodes.ts';
 
 const limits = {
   /**

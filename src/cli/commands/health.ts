@@ -18,7 +18,7 @@ import { flag, type OptionsOf } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { listFormats, printListing, printNote } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
-import { listNodes, type NodeTarget } from './shared/cluster/call-nodes.ts';
+import { listNodes, type NodeTarget } from './shared/call-nodes.ts';
 
 const limits = { nodeMs: 2000 } as const;
 

@@ -17,7 +17,7 @@ import {
   writeLines,
 } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
-import { warnOfUncopiedSettings } from './shared/cluster/backup-settings.ts';
+import { warnOfUncopiedSettings } from './shared/backup-settings.ts';
 import { parseAddresses } from './shared/users/credential-flags.ts';
 import { printWarnings } from './shared/users/subject-output.ts';
 

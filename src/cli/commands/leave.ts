@@ -9,7 +9,7 @@ import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
 import { warnOfCaKey } from './member/change-member.ts';
 import { describeRemoval } from './member/preview-change.ts';
-import { warnOfLostSettings } from './shared/cluster/backup-settings.ts';
+import { warnOfLostSettings } from './shared/backup-settings.ts';
 
 export const command = defineCommand({
   sentence: 'Permanently remove a node from the cluster and gossip pool, and stop it.',

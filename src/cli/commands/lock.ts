@@ -14,7 +14,7 @@ import { ReportedExit } from '../framework/exit-codes.ts';
 import { type FolderContext, keyToPaste } from '../framework/output/key-to-paste.ts';
 import { printNote } from '../framework/output/output.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
-import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks/queue.ts';
+import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
 
 const flags = [
   queueTtlFlag,

@@ -8,7 +8,7 @@ import { defineCommand, type GroupDeclaration, type Run } from '../framework/com
 import { formatTable } from '../framework/output/format-table.ts';
 import { fieldLines, listFormats, printListing, printResult } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
-import { actOnNodes, allFlag, callNode } from './shared/cluster/call-nodes.ts';
+import { actOnNodes, allFlag, callNode } from './shared/call-nodes.ts';
 
 const tailFlags = [
   flag('-n, --last <n>', 'number of entries, up to 1000', parseWholeNumber).default(20),

@@ -1,7 +1,7 @@
 import type { KvClient } from '../../client/kv-client.ts';
 import type { RoutingOptions } from '../../client/routing/routed-calls.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
+import { ExpiryWarnings } from './expiry-warnings.ts';
 
 const limits = { clientsMax: 16 } as const;
 

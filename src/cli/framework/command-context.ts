@@ -10,7 +10,7 @@ import type { Words } from './arguments/split-words.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
-import type { ExpiryWarnings } from './expiry/expiry-warnings.ts';
+import type { ExpiryWarnings } from './expiry-warnings.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
 import type { Traits, TraitsOf } from './traits.ts';
 

@@ -9,7 +9,7 @@ import {
   withOptions,
 } from './command-context.ts';
 import { type Environment, type VariableKey, variableNames } from './environment.ts';
-import { ExpiryWarnings } from './expiry/expiry-warnings.ts';
+import { ExpiryWarnings } from './expiry-warnings.ts';
 import { formatStderrMessage, isJson, outputFormats, writeRaw } from './output/output.ts';
 
 /** Runs the action of a command line, or prints the help that it asks for. */

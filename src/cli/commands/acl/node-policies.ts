@@ -17,7 +17,7 @@ import {
   settleNodeCall,
   successesOf,
   throwFailure,
-} from '../shared/cluster/call-nodes.ts';
+} from '../shared/call-nodes.ts';
 
 /** A node's current policy and model. */
 export interface NodePolicy extends NodeTarget {

@@ -25,7 +25,7 @@ import {
   printOutcomes,
   successesOf,
   throwFailure,
-} from '../shared/cluster/call-nodes.ts';
+} from '../shared/call-nodes.ts';
 import {
   commitPolicy,
   differenceLines,

@@ -14,7 +14,7 @@ import {
   requireMember,
   successesOf,
   throwFailure,
-} from '../shared/cluster/call-nodes.ts';
+} from '../shared/call-nodes.ts';
 import {
   commitPolicy,
   differenceLines,

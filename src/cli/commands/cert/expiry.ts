@@ -9,7 +9,7 @@ import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { flag, parseTtl } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { listFormats, printListing } from '../../framework/output/output.ts';
-import { callEveryNode, successesOf, throwFailure } from '../shared/cluster/call-nodes.ts';
+import { callEveryNode, successesOf, throwFailure } from '../shared/call-nodes.ts';
 import { noteDueCredentials } from '../shared/users/due-credentials.ts';
 
 const flags = [

@@ -16,7 +16,7 @@ import { count } from '../../../shared/text/quantity.ts';
 import { confirmOrWarn } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
-import { callEach, throwFailure } from '../shared/cluster/call-nodes.ts';
+import { callEach, throwFailure } from '../shared/call-nodes.ts';
 import { type Member, progressOf, requireReachable, type Survey } from './rotation-members.ts';
 import type { RotateRun } from './rotation-options.ts';
 import {

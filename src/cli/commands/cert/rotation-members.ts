@@ -13,7 +13,7 @@ import {
   type NodeTarget,
   successesOf,
   throwFailure,
-} from '../shared/cluster/call-nodes.ts';
+} from '../shared/call-nodes.ts';
 import type { NodeProgress } from './rotation-progress.ts';
 
 export interface Member extends NodeTarget {

@@ -4,7 +4,7 @@ import type { ClusterClient } from '../../../client/administration/cluster-clien
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { rejectedTlsFiles } from '../../../client/health/active-certificates.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { callEach, listNodes } from '../shared/cluster/call-nodes.ts';
+import { callEach, listNodes } from '../shared/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,

@@ -12,7 +12,7 @@ import { flag } from '../../framework/arguments/flags.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { printNote, printResult, printWarning, writeRaw } from '../../framework/output/output.ts';
 import { clearLine, showsProgress } from '../../framework/output/progress.ts';
-import { warnOfLostSettings } from '../shared/cluster/backup-settings.ts';
+import { warnOfLostSettings } from '../shared/backup-settings.ts';
 import { previewAddition, previewRemoval, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;

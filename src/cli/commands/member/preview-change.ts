@@ -9,7 +9,7 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../framework/command-context.ts';
 import { printResult } from '../../framework/output/output.ts';
-import { requireMember } from '../shared/cluster/call-nodes.ts';
+import { requireMember } from '../shared/call-nodes.ts';
 
 /** Prints the quorum that would result from adding or promoting this server. Changes nothing. */
 export async function previewAddition(

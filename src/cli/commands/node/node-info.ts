@@ -4,7 +4,7 @@ import { buildText } from '../../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { fieldLines, printResult } from '../../framework/output/output.ts';
-import { callNode } from '../shared/cluster/call-nodes.ts';
+import { callNode } from '../shared/call-nodes.ts';
 
 const flags = [flag('--log <n>', 'include the last n log lines (at most 500)', parseWholeNumber)];
 

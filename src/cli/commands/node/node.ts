@@ -10,7 +10,7 @@ import { argument, flag, type OptionsOf } from '../../framework/arguments/flags.
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
 import { isJson, printNote, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { actOnNodes, allFlag } from '../shared/cluster/call-nodes.ts';
+import { actOnNodes, allFlag } from '../shared/call-nodes.ts';
 import { infoCommand } from './node-info.ts';
 
 const nodeArgument = argument('[node]', 'node name (optional with a single endpoint)');

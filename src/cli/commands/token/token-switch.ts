@@ -4,12 +4,7 @@ import { flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import {
-  callEveryNode,
-  failuresOf,
-  printOutcomes,
-  successesOf,
-} from '../shared/cluster/call-nodes.ts';
+import { callEveryNode, failuresOf, printOutcomes, successesOf } from '../shared/call-nodes.ts';
 import { printWarnings } from '../shared/users/subject-output.ts';
 
 const limits = {

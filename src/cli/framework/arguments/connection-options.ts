@@ -176,7 +176,7 @@ async function openClient(
     import('../../../client/option-names.ts'),
     import('../../../client/connection/credentials.ts'),
     import('../../../client/kv-client.ts'),
-    import('../expiry/held-credential.ts'),
+    import('../held-credential.ts'),
   ]);
   Object.assign(optionNames, flagNames);
   const addresses = connection.endpoints.value.map(parseEndpoint);

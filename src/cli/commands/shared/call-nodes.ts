@@ -1,15 +1,15 @@
-import type { ClusterClient } from '../../../../client/administration/cluster-client.ts';
-import type { CallLimits } from '../../../../client/connection/call-limits.ts';
-import { memberNotFound } from '../../../../client/health/members.ts';
-import type { NodeCallOptions } from '../../../../client/kv-api.ts';
-import type { KvClient } from '../../../../client/kv-client.ts';
-import { MokvError } from '../../../../shared/errors.ts';
-import { orFailure, wrapError } from '../../../../shared/failures.ts';
-import { type HostPort, parseEndpoint } from '../../../../shared/net/host-port.ts';
-import { withClient } from '../../../framework/arguments/connection-options.ts';
-import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
-import type { LocalRun, Run } from '../../../framework/command-context.ts';
-import { isJson, printJsonList, writeLines } from '../../../framework/output/output.ts';
+import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { memberNotFound } from '../../../client/health/members.ts';
+import type { NodeCallOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure, wrapError } from '../../../shared/failures.ts';
+import { type HostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
+import { withClient } from '../../framework/arguments/connection-options.ts';
+import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
+import type { LocalRun, Run } from '../../framework/command-context.ts';
+import { isJson, printJsonList, writeLines } from '../../framework/output/output.ts';
 
 /** A node targeted by a command. */
 export interface NodeTarget {

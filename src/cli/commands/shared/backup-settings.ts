@@ -1,6 +1,6 @@
-import type { mokv } from '../../../../api/gen/messages.js';
-import type { LocalRun } from '../../../framework/command-context.ts';
-import { printWarning } from '../../../framework/output/output.ts';
+import type { mokv } from '../../../api/gen/messages.js';
+import type { LocalRun } from '../../framework/command-context.ts';
+import { printWarning } from '../../framework/output/output.ts';
 
 type Status = mokv.v1.StatusResponse | undefined;
 

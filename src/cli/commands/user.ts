@@ -1,26 +1,26 @@
 import { createInterface } from 'node:readline';
-import type { SubjectChange } from '../../../client/administration/access-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { argument, flag } from '../../framework/arguments/flags.ts';
-import { readDocument } from '../../framework/arguments/read-input.ts';
+import type { SubjectChange } from '../../client/administration/access-client.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { argument, flag } from '../framework/arguments/flags.ts';
+import { readDocument } from '../framework/arguments/read-input.ts';
 import {
   type CommandContext,
   defineCommand,
   type GroupDeclaration,
   type Run,
-} from '../../framework/command-context.ts';
-import { printNote } from '../../framework/output/output.ts';
-import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { issueFlags } from '../shared/users/credential-flags.ts';
-import { issueFile, printIssued, rejectAccessFileFlags } from '../shared/users/issue-file.ts';
+} from '../framework/command-context.ts';
+import { printNote } from '../framework/output/output.ts';
+import type { SchemaParts } from '../framework/output/schema-parts.ts';
+import { issueFlags } from './shared/users/credential-flags.ts';
+import { issueFile, printIssued, rejectAccessFileFlags } from './shared/users/issue-file.ts';
 import {
   buildGrant,
   changeSubject,
   formatPermissionsLine,
   permissionFlags,
   subjectCommands,
-} from '../shared/users/subject-commands.ts';
-import { readSubjects, subjectRecord, subjectSchema } from '../shared/users/subject-output.ts';
+} from './shared/users/subject-commands.ts';
+import { readSubjects, subjectRecord, subjectSchema } from './shared/users/subject-output.ts';
 
 const shared = subjectCommands('user', 'bob');
 

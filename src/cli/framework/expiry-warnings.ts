@@ -1,5 +1,5 @@
-import type { MokvError } from '../../../shared/errors.ts';
-import { hasCode, wrapError } from '../../../shared/failures.ts';
+import type { MokvError } from '../../shared/errors.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
 import type { HeldCredential } from './held-credential.ts';
 
 const limits = {

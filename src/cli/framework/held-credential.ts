@@ -1,13 +1,13 @@
 import { basename, dirname } from 'node:path';
-import { type CredentialInfo, parseTokenInfo } from '../../../api/token-header.ts';
-import type { TlsSecurity } from '../../../client/connection/credentials.ts';
-import { importFolder } from '../../../client/contexts/context-file.ts';
-import type { Sourced } from '../../../client/contexts/resolve-security.ts';
-import { formatTimeLeft } from '../../../client/health/active-certificates.ts';
-import { commonNameOf, expiresSoon, validityOf } from '../../../shared/net/certificate-validity.ts';
-import { formatTime } from '../../../shared/text/quantity.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
-import { variableNames } from '../environment.ts';
+import { type CredentialInfo, parseTokenInfo } from '../../api/token-header.ts';
+import type { TlsSecurity } from '../../client/connection/credentials.ts';
+import { importFolder } from '../../client/contexts/context-file.ts';
+import type { Sourced } from '../../client/contexts/resolve-security.ts';
+import { formatTimeLeft } from '../../client/health/active-certificates.ts';
+import { commonNameOf, expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
+import { formatTime } from '../../shared/text/quantity.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
+import { variableNames } from './environment.ts';
 
 interface Warning {
   /** Identifies the credential across clients. */

@@ -1,10 +1,10 @@
-import type { CallLimits } from '../../../../client/connection/call-limits.ts';
-import { peek } from '../../../../client/keys/read-keys.ts';
-import type { KvClient } from '../../../../client/kv-client.ts';
-import { Launcher } from '../../../../supervisor/process/launcher.ts';
-import { durationOption } from '../../../framework/arguments/flags.ts';
-import type { Run } from '../../../framework/command-context.ts';
-import { noteWriter } from '../../../framework/output/output.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import { peek } from '../../../client/keys/read-keys.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { Launcher } from '../../../supervisor/process/launcher.ts';
+import { durationOption } from '../../framework/arguments/flags.ts';
+import type { Run } from '../../framework/command-context.ts';
+import { noteWriter } from '../../framework/output/output.ts';
 /**
  * The --ttl flag for locks and elections. Each participant queues by creating a key under NAME/, attached to a lease
  * with this TTL.
