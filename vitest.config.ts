@@ -36,7 +36,7 @@ const oneProcess = {
   ...sharedWorkers,
   testTimeout: 50_000,
   hookTimeout: 50_000,
-  setupFiles: ['compare-buffers', 'restore-option-names', 'skip-fsync'].map(
+  setupFiles: ['compare-buffers', 'restore-option-names', 'share-compile-cache', 'skip-fsync'].map(
     (name) => `test/support/setup/${name}.ts`,
   ),
   // The same build of React as in the bundle.
@@ -48,7 +48,10 @@ const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
 /** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
 const shortenedTests = [
-  'src/node/kv/{store,overdue-keys,retention/retention,snapshot/snapshot,tree/items}.test.ts',
+  'src/node/kv/{apply-command,overdue-keys,request-ids,store}.test.ts',
+  'src/node/kv/{retention/retention,snapshot/snapshot,snapshot/snapshot-history,tree/items}.test.ts',
+  'src/node/{gossip/core/pool,maintenance/verification/contents-report,storage/restart}.test.ts',
+  'src/tui/{screen/dashboard,text/text}.test.ts',
   'test/contract/gossip-fuzz.test.ts',
   'test/scenarios/operator/histories.test.ts',
   'test/sim/{sim,gossip-stalls}.test.ts',

@@ -4,8 +4,10 @@ import { runWithStalls } from './stalling-pool.ts';
 
 describe('a gossip pool whose processes stall for up to 300 ms', () => {
   // One virtual hour takes about 2 s. Use gossip-hours.ts for longer runs.
-  it.each(isLongRun ? [1, 2] : [1])('marks no member as failed in an hour, seed %i', (seed) => {
-    const { failures, isConverged } = runWithStalls(seed, 1);
+  const hours = isLongRun ? 1 : 0.2;
+
+  it.each(isLongRun ? [1, 2] : [1])(`marks no member as failed in ${hours} h, seed %i`, (seed) => {
+    const { failures, isConverged } = runWithStalls(seed, hours);
     expect(failures).toEqual([]);
     expect(isConverged).toBe(true);
   });

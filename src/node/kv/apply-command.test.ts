@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listed } from '../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
@@ -53,7 +54,7 @@ describe('leases with many keys', () => {
         }
         expect(store.keys).toBe(0);
       }),
-      { numRuns: 20 },
+      { numRuns: scaledRuns(20) },
     );
   });
 

@@ -7,6 +7,8 @@ import type { CommandOutcome, LoggedRequest } from './commands/command.ts';
 
 const client = byteStringOfText('root\0cli');
 
+const zeros = byteStringOf(Buffer.alloc(9 * 1024 * 1024));
+
 const start: RequestContext = { timeMs: 0, clusterVersion: clusterVersions.current };
 
 describe('cached responses', () => {
@@ -69,13 +71,13 @@ describe('cached responses', () => {
   });
 
   it("are not evicted by another user's clients", () => {
-    const requests = new ClientSessions();
+    const requests = smallSessions();
     ask(requests, request(1, of('few', 0)));
-    for (let at = 0; at < 200_000; at += 1) ask(requests, request(1, of('many', at)));
+    for (let at = 0; at < 12_500; at += 1) ask(requests, request(1, of('many', at)));
     expect(requests.findResponse(request(1, of('few', 0)), start)).toEqual(outcome(1));
     // The limit on retained client names is twice the limit on clients with cached responses.
-    expect(requests.size).toBe(3 * 65_536);
-    const known = [200_000 - 3 * 65_536, 200_000 - 65_536].map((at) =>
+    expect(requests.size).toBe(3 * 4096);
+    const known = [12_500 - 3 * 4096, 12_500 - 4096].map((at) =>
       requests.findResponse(request(1, of('many', at)), start),
     );
     expect(known).toEqual([undefined, { type: 'requestForgotten' }]);
@@ -84,16 +86,16 @@ describe('cached responses', () => {
   it('are evicted identically in a store built from a view', () => {
     const random = seededRandom(1);
     const below = (end: number): number => Math.floor(random() * end);
-    const original = new ClientSessions();
-    for (let at = 0; at < 66_000; at += 1) {
+    const original = smallSessions();
+    for (let at = 0; at < 4125; at += 1) {
       ask(original, request(1, of(`user ${at % 3}`, at)), outcome(1), { ...start, timeMs: at });
     }
-    const restored = new ClientSessions();
+    const restored = smallSessions();
     for (const client of original.view().clients()) restored.add(client);
-    for (let at = 0; at < 10_000; at += 1) {
-      const asked = request(1 + below(3), of(`user ${below(4)}`, below(70_000)));
+    for (let at = 0; at < 5000; at += 1) {
+      const asked = request(1 + below(3), of(`user ${below(4)}`, below(4375)));
       const firstOpen = below(asked.sequence + 1);
-      const moment = { ...start, timeMs: 66_000 + at };
+      const moment = { ...start, timeMs: 4125 + at };
       for (const requests of [original, restored]) {
         const answer = requests.findResponse({ ...asked, firstOpen }, moment);
         if (answer === undefined) requests.remember(asked, outcome(at), moment);
@@ -152,6 +154,13 @@ describe('cached responses', () => {
   });
 });
 
+/** Has room for the responses of 4,096 clients. */
+function smallSessions(): ClientSessions {
+  const requests = new ClientSessions();
+  requests.bytesMax = 8 * 1024 * 1024;
+  return requests;
+}
+
 function ask(
   requests: ClientSessions,
   asked: LoggedRequest,
@@ -180,7 +189,7 @@ function outcome(revision: number): CommandOutcome {
 }
 
 function withPrevious(bytes: number): CommandOutcome {
-  const value = byteStringOf(Buffer.alloc(bytes));
+  const value = zeros.slice(0, bytes) as ByteString;
   const previous = {
     value,
     createRevision: 1,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { applyAt, newStore, restoreOf } from '../../../test/support/kv/past-model.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { isLongRun } from '../../../test/support/run-length.ts';
 import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
@@ -58,7 +59,9 @@ describe('a request ID with a number', () => {
     expect(send(restartOf(store), 7, other)).toEqual(first);
   });
 
-  it.each([1, 2, 3, 4])('applies exactly once in any order, across restarts, seed %d', (seed) => {
+  const seeds = isLongRun ? [1, 2, 3, 4] : [3];
+
+  it.each(seeds)('applies exactly once in any order, across restarts, seed %d', (seed) => {
     const random = seededRandom(seed);
     const answers = new Map<number, CommandOutcome | undefined>();
     let store = newStore();

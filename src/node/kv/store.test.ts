@@ -299,7 +299,8 @@ describe('a view', () => {
       if (batch % 8 === 7) views.push([store.view(), [...held].sort()]);
     }
     for (const [view, entries] of views) {
-      expect([...view.entries()].map(([held, item]) => [held, item.value])).toEqual(entries);
+      const pairs = [...view.entries()].map(([held, item]) => [held, item.value]);
+      expect(JSON.stringify(pairs)).toBe(JSON.stringify(entries));
     }
     expect(views.map(([view]) => view.keys > 64 * 64)).toContain(true);
     expect(store.keys).toBeLessThan(1500);

@@ -1,4 +1,5 @@
-import { readdir, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
+import { cpSync, existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -87,10 +88,11 @@ describe.each(Object.entries(states))('data %s', (_, { makeState, names }) => {
     const whole = name === 'the log' || name === 'the snapshots';
     const kinds = whole ? ['deleted'] : Object.keys(damages);
     const outcomes = kinds.map(async (damage) => {
-      const copy = await copyOf(dir);
+      const copy = await newDataDirectory();
+      cpSync(dir, copy, { recursive: true });
       await damages[damage]?.(join(copy, target));
       const outcome = await outcomeOf(copy, intact);
-      expect(await openFilesIn(copy)).toEqual([]);
+      expect(openFilesIn(copy)).toEqual([]);
       return [damage, outcome] as const;
     });
     for (const [damage, outcome] of await Promise.all(outcomes)) {
@@ -136,10 +138,18 @@ async function outcomeOf(dir: string, intact: unknown): Promise<Outcome> {
 }
 
 /** The files below this path that the process has open. Empty on systems without /proc. */
-async function openFilesIn(dir: string): Promise<string[]> {
-  const handles = await readdir('/proc/self/fd').catch(() => []);
-  const links = handles.map((handle) => readlink(`/proc/self/fd/${handle}`).catch(() => ''));
-  return (await Promise.all(links)).filter((path) => path.startsWith(`${dir}/`));
+function openFilesIn(dir: string): string[] {
+  const handles = existsSync('/proc/self/fd') ? readdirSync('/proc/self/fd') : [];
+  return handles.map(pathOf).filter((path) => path.startsWith(`${dir}/`));
+}
+
+/** Empty if the file was closed in the meantime. */
+function pathOf(handle: string): string {
+  try {
+    return readlinkSync(`/proc/self/fd/${handle}`);
+  } catch {
+    return '';
+  }
 }
 
 async function stateInLogFiles(dir: string): Promise<void> {

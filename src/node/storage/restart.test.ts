@@ -14,6 +14,7 @@ import {
   snapshotMeta,
   Writer,
 } from '../../../test/support/data-directory.ts';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import type { DurableState } from '../raft/persistence.ts';
 
 afterEach(removeDataDirectories);
@@ -50,7 +51,7 @@ it('matches an in-memory log after any writes and restarts, with and without seg
       for (const step of sequence) await run.take(step);
       await run.close();
     }),
-    { numRuns: 15 },
+    { numRuns: scaledRuns(15) },
   );
 });
 

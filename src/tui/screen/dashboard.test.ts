@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import {
   arrive,
   exampleCluster,
@@ -36,7 +37,7 @@ describe('a frame', () => {
         expect(lines.join('\n')).toMatch(/^[╭┏+#]. \[1] Nodes.*^[╭┏+#]. Console/ms);
         for (const line of lines.slice(2, -1)) expect(line).toMatch(/^[╭│╰┏┃┗+|#].*[╮│╯┓┃┛+|#]$/u);
       }),
-      { numRuns: 60 },
+      { numRuns: scaledRuns(60) },
     );
   });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import {
   arrive,
   exampleCluster,
@@ -54,6 +55,7 @@ describe('snapshotText', () => {
         }
         expect(statLine(hostile)).not.toMatch(/\p{Cc}/u);
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 });

@@ -4,10 +4,12 @@ import { createModelFleet } from './model-fleet.ts';
 import { runHistory } from './run-history.ts';
 import { historySeeds } from './seeds.ts';
 
+const steps = isLongRun || process.env.MOKV_HISTORY_SEEDS ? 40 : 15;
+
 it.each(historySeeds(isLongRun ? '11-18' : '18'))(
   'the members agree after a random operator history, seed %i',
   async (seed) => {
     await using fleet = await createModelFleet(seed);
-    await runHistory(fleet, seed, 40);
+    await runHistory(fleet, seed, steps);
   },
 );

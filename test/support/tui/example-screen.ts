@@ -10,6 +10,7 @@ import { screenText } from '../../../src/tui/screen/dashboard.tsx';
 import type { DashboardState } from '../../../src/tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../../src/tui/state/store.ts';
 import { until } from '../poll.ts';
+import './share-ink-caches.ts';
 
 export interface ExampleScreen {
   readonly terminal: FakeTerminal;

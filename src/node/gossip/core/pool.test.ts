@@ -6,6 +6,7 @@ import {
   type PoolOptions,
   statusAt,
 } from '../../../../test/support/gossip/gossip-pool.ts';
+import { isLongRun } from '../../../../test/support/run-length.ts';
 import { encodeMessage } from './codec/memberlist-codec.ts';
 import { encodeSerfMessage } from './codec/serf-codec.ts';
 import type { GossipEvent, Member } from './output.ts';
@@ -35,9 +36,11 @@ function membersOf(pool: GossipPool, type: GossipEvent['type']): string[] {
   return [...new Set(names)];
 }
 
+const largeSize = isLongRun ? 100 : 30;
+
 describe('a pool', () => {
-  it('of 100 members with one packet in ten lost discovers a new member within 30 gossip rounds', () => {
-    const { pool, node } = poolOf(100, { loss: 0.1 });
+  it(`of ${largeSize} members with one packet in ten lost discovers a new member within 30 gossip rounds`, () => {
+    const { pool, node } = poolOf(largeSize, { loss: 0.1 });
     pool.join(pool.start('late'), node(7));
     const tookMs = pool.runUntil(() => pool.isConverged(), 60_000) ?? Number.POSITIVE_INFINITY;
     expect(tookMs / lanSettings.gossipIntervalMs).toBeLessThan(30);

@@ -5,6 +5,7 @@ import {
   type TimedBatch,
 } from '../../../../test/support/kv/arbitrary-timed-batches.ts';
 import { listed, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
@@ -57,6 +58,7 @@ describe('the history', () => {
         expect(historyOf(restarted)).toEqual(historyOf(store));
         expect(bytesOf(restarted)).toEqual(bytesOf(store));
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 
@@ -69,6 +71,7 @@ describe('the history', () => {
         expect(run(forgetful, after)).toEqual(run(raiseVersion(store), after));
         expect(bytesOf(forgetful)).toEqual(bytesOf(store));
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 

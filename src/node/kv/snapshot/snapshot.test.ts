@@ -48,6 +48,7 @@ describe('a snapshot', () => {
           expect(faultOf(() => verify(cut(bytes, sizes)))).toBe(faultOf(() => restore([bytes], 1)));
         }
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 
@@ -90,6 +91,7 @@ describe('a snapshot', () => {
         expect(outcomesOf(restored, after)).toEqual(outcomesOf(store, after));
         expect(snapshotOf(restored)).toEqual(snapshotOf(store));
       }),
+      { numRuns: scaledRuns(100) },
     );
   });
 

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
 import { setUser, someUser } from '../../../../test/support/kv/subjects.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { encodeBatch } from '../../kv/commands/command-codec.ts';
 import { Store } from '../../kv/store.ts';
@@ -33,6 +34,7 @@ it('is the same on a node that starts from snapshots, whatever was applied', asy
         expect(await report(restarted.state())).toEqual(await report(steady.state()));
       }
     }),
+    { numRuns: scaledRuns(100) },
   );
 });
 
