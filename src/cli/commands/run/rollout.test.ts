@@ -1,5 +1,5 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { nodeForFile } from '../../../../test/support/cli/command-node.ts';
@@ -12,6 +12,19 @@ beforeEach(async () => {
   home = mkdtempSync(join(tmpdir(), 'mokv-rollout-'));
   stops = [];
   await node.kv.set('c/v', '1');
+});
+
+// mokv runs one supervisor per process. Several that stop in any order put each other's signal listeners back.
+beforeEach(() => {
+  const listeners = () =>
+    Object.keys(constants.signals).flatMap((name) =>
+      process.listeners(name as NodeJS.Signals).map((listener) => ({ name, listener })),
+    );
+  const own = new Set(listeners().map(({ listener }) => listener));
+  onTestFinished(() => {
+    for (const { name, listener } of listeners())
+      if (!own.has(listener)) process.off(name, listener);
+  });
 });
 
 afterEach(async () => {
