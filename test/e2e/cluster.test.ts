@@ -5,11 +5,13 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { readCredentials } from '../../src/client/connection/credentials.ts';
 import { KvClient } from '../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../src/shared/net/host-port.ts';
+import { runCommand } from '../support/cli/command-run.ts';
 import { until } from '../support/poll.ts';
 import type { CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   createAdditionalNode,
-  rolesOf,
+  parseRoles,
+  type Roles,
   startThreeNodes,
 } from '../support/processes/node-clusters.ts';
 
@@ -37,7 +39,7 @@ describe('three nodes', () => {
       });
     }
     for (const node of nodes) {
-      const { stdout } = await node.run(['list', 'from-']);
+      const { stdout } = await run(node, ['list', 'from-']);
       expect(stdout).toBe('from-0\nfrom-1\nfrom-2\n');
     }
   });
@@ -63,20 +65,20 @@ describe('three nodes', () => {
       stderr: '',
     });
     for (const node of nodes) {
-      await node.run(['wait', '--leader']);
-      const { stdout } = await node.run(['leader', 'show']);
+      await run(node, ['wait', '--leader']);
+      const { stdout } = await run(node, ['leader', 'show']);
       expect(stdout).toBe(`n2\t${nodes[1].endpoint}\n`);
     }
-    expect(await nodes[0].run(['leader', 'transfer', 'n9'])).toMatchObject({ code: 3 });
+    expect(await run(nodes[0], ['leader', 'transfer', 'n9'])).toMatchObject({ code: 3 });
   });
 
   it('hold a new election when the leader steps down', async () => {
     const { term } = JSON.parse((await nodes[0].run(['leader', 'show', '-j'])).stdout);
     expect(await nodes[0].run(['leader', 'step-down'])).toMatchObject({ code: 0 });
     expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
-    const next = JSON.parse((await nodes[0].run(['leader', 'show', '-j'])).stdout);
+    const next = JSON.parse((await run(nodes[0], ['leader', 'show', '-j'])).stdout);
     expect(next.term).toBeGreaterThan(term);
-    expect(await nodes[0].run(['set', 'after', 'x'])).toMatchObject({ code: 0 });
+    expect(await run(nodes[0], ['set', 'after', 'x'])).toMatchObject({ code: 0 });
   });
 
   it('report the membership and Raft status', async () => {
@@ -91,7 +93,7 @@ describe('three nodes', () => {
     );
     const info = JSON.parse((await nodes[0].run(['raft', 'info', '-j'])).stdout);
     expect({ id: info.node.id, peers: info.peers.length }).toEqual({ id: leader, peers: 2 });
-    const own = JSON.parse((await nodes[0].run(['raft', 'info', 'n3', '-j'])).stdout);
+    const own = JSON.parse((await run(nodes[0], ['raft', 'info', 'n3', '-j'])).stdout);
     expect(own.node.id).toBe('n3');
   });
 
@@ -101,7 +103,7 @@ describe('three nodes', () => {
     expect(await rolesOf(nodes[0])).toMatchObject({ [follower]: 'non-voter' });
     expect(await nodes[0].run(['member', 'promote', follower])).toMatchObject({ code: 0 });
     expect(await rolesOf(nodes[0])).toMatchObject({ [follower]: 'voter' });
-    expect(await nodes[0].run(['member', 'promote', 'n9'])).toMatchObject({ code: 3 });
+    expect(await run(nodes[0], ['member', 'promote', 'n9'])).toMatchObject({ code: 3 });
   });
 });
 
@@ -120,46 +122,46 @@ describe('a cluster that loses nodes', () => {
   });
 
   it('keeps serving when the leader is killed, and catches it up after a restart', async () => {
-    await nodes[0].run(['set', 'before', 'x']);
+    await run(nodes[0], ['set', 'before', 'x']);
     const leader = nodeNamed(nodes, await leaderOf(nodes[0]));
     const [survivor, other] = nodes.filter((node) => node !== leader) as [NodeProcess, NodeProcess];
     await leader.end('SIGKILL');
     const endpoints = `${survivor.endpoint},${other.endpoint}`;
     await until('another leader to take a write', async () => {
-      const { code } = await survivor.run(['set', 'during', 'x', '-e', endpoints]);
+      const { code } = await run(survivor, ['set', 'during', 'x', '-e', endpoints]);
       return code === 0 || undefined;
     });
     expect((await other.run(['list'])).stdout).toBe('before\nduring\n');
     await leader.start();
-    expect((await leader.run(['list'])).stdout).toBe('before\nduring\n');
+    expect((await run(leader, ['list'])).stdout).toBe('before\nduring\n');
     await until('the others to know that it has everything', async () => {
-      const { members } = JSON.parse((await leader.run(['member', 'list', '-j'])).stdout);
+      const { members } = JSON.parse((await run(leader, ['member', 'list', '-j'])).stdout);
       return members.every(({ lag }: { lag: number }) => lag === 0) || undefined;
     });
   });
 
   it('serves only stale reads from the last surviving node', async () => {
-    await nodes[0].run(['set', 'k', 'v']);
+    await run(nodes[0], ['set', 'k', 'v']);
     const last = nodeNamed(nodes, await someFollower(nodes[0]));
-    expect((await last.run(['get', 'k'])).stdout).toBe('v');
+    expect((await run(last, ['get', 'k'])).stdout).toBe('v');
     for (const node of nodes) if (node !== last) await node.end('SIGKILL');
     const stale = ['get', 'k', '--consistency', 'stale'];
     expect(await last.run(stale)).toEqual({ code: 0, stdout: 'v', stderr: '' });
-    const first = JSON.parse((await last.run([...stale, '-j'])).stdout);
+    const first = JSON.parse((await run(last, [...stale, '-j'])).stdout);
     expect(await last.run(['get', 'k', '--timeout', '2s'])).toMatchObject({ code: 6, stdout: '' });
-    const later = JSON.parse((await last.run([...stale, '-j'])).stdout);
+    const later = JSON.parse((await run(last, [...stale, '-j'])).stdout);
     expect(later.age_ms).toBeGreaterThan(first.age_ms);
-    const listed = await last.run(['list', '--consistency', 'stale']);
+    const listed = await run(last, ['list', '--consistency', 'stale']);
     expect(listed).toEqual({ code: 0, stdout: 'k\n', stderr: '' });
   });
 
   it('rejects stale reads after a leaderless restart with no known committed write', async () => {
-    await nodes[0].run(['set', 'k', 'v']);
+    await run(nodes[0], ['set', 'k', 'v']);
     const last = nodeNamed(nodes, await someFollower(nodes[0]));
     for (const node of nodes) await node.end('SIGKILL');
     last.spawn();
     const stale = await until('the node to answer', async () => {
-      const result = await last.run(['get', 'k', '--consistency', 'stale']);
+      const result = await run(last, ['get', 'k', '--consistency', 'stale']);
       return result.stderr.includes('cannot connect') ? undefined : result;
     });
     expect(stale).toMatchObject({ code: 6, stdout: '' });
@@ -171,7 +173,7 @@ describe('a cluster that loses nodes', () => {
     const leader = nodeNamed(nodes, leaderName);
     await nodeNamed(nodes, lost).end('SIGKILL');
     await until('the leader to miss it', async () => {
-      const { stdout } = await leader.run(['member', 'list', '-o', 'ndjson']);
+      const { stdout } = await run(leader, ['member', 'list', '-o', 'ndjson']);
       const member = stdout.split('\n').find((line) => line.includes(`"id":"${lost}"`));
       return JSON.parse(member ?? '{}').contact_ms > 2000 || undefined;
     });
@@ -181,17 +183,17 @@ describe('a cluster that loses nodes', () => {
     expect(refused.stderr).toContain(
       `the cluster would lose quorum without ${needed}: 1 of 2 remaining voters can vote, but a quorum needs 2`,
     );
-    expect(await leader.run(['member', 'demote', needed])).toMatchObject({ code: 4 });
-    expect(await leader.run(['member', 'remove', lost, '-y'])).toMatchObject({ code: 0 });
+    expect(await run(leader, ['member', 'demote', needed])).toMatchObject({ code: 4 });
+    expect(await run(leader, ['member', 'remove', lost, '-y'])).toMatchObject({ code: 0 });
     expect(Object.keys(await rolesOf(leader))).toEqual([leaderName, needed].sort());
   });
 
   it('replaces a member and replicates all data to the new one', async () => {
-    await nodes[0].run(['set', 'k', 'v']);
+    await run(nodes[0], ['set', 'k', 'v']);
     const leaving = await someFollower(nodes[0]);
     const rest = nodes.filter((node) => node !== nodeNamed(nodes, leaving));
     const [operator] = rest as [NodeProcess];
-    expect(await operator.run(['member', 'remove', leaving, '--dry-run'])).toMatchObject({
+    expect(await run(operator, ['member', 'remove', leaving, '--dry-run'])).toMatchObject({
       stdout: `removing ${leaving} leaves 2 voters, which can lose 0; 2 of them up and caught up, 2 needed\n`,
     });
     expect(await operator.run(['member', 'remove', leaving, '-y'])).toMatchObject({ code: 0 });
@@ -202,10 +204,21 @@ describe('a cluster that loses nodes', () => {
     expect(await add(operator, 'n4', fresh)).toMatchObject({ code: 0, stdout: 'OK\n' });
     expect(await add(operator, 'n4', fresh)).toMatchObject({ code: 0, stdout: 'OK\n' });
     expect(await rolesOf(operator)).toMatchObject({ n4: expect.stringMatching(/voter|leader/) });
-    expect(await fresh.run(['wait', '--ready'])).toMatchObject({ code: 0 });
-    expect((await fresh.run(['get', 'k'])).stdout).toBe('v');
+    expect(await run(fresh, ['wait', '--ready'])).toMatchObject({ code: 0 });
+    expect((await run(fresh, ['get', 'k'])).stdout).toBe('v');
   });
 });
+
+/** Runs a command in this process, at a fraction of the cost. Most commands also run once as the built program. */
+async function run(node: NodeProcess, words: readonly string[]): Promise<CommandResult> {
+  const environment = { home: node.home, endpoints: node.endpoint };
+  const { exit, ...output } = await runCommand(words, { environment });
+  return { code: exit, ...output };
+}
+
+async function rolesOf(node: NodeProcess): Promise<Roles> {
+  return parseRoles((await run(node, ['member', 'list', '-j'])).stdout);
+}
 
 function add(operator: NodeProcess, name: string, node: NodeProcess): Promise<CommandResult> {
   return operator.run(['member', 'add', name, node.endpoint]);
@@ -222,7 +235,7 @@ async function endCluster({ home, nodes }: Cluster): Promise<void> {
 }
 
 async function leaderOf(node: NodeProcess): Promise<string> {
-  const { stdout } = await node.run(['leader', 'show', '-j']);
+  const { stdout } = await run(node, ['leader', 'show', '-j']);
   return JSON.parse(stdout).id;
 }
 

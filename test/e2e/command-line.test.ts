@@ -1,15 +1,12 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { until } from '../support/poll.ts';
-import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
+import { CommandProcess, mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 import { createIdentities, FakeServer } from '../support/server/fake-server.ts';
 
-const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 let home: string;
 let server: FakeServer;
 let env: Record<string, string>;
@@ -73,7 +70,7 @@ it("reuses the compile cache on a node's second start", async () => {
 });
 
 it('exits quietly when stdout is closed', async () => {
-  const child = spawn(process.execPath, [binary, 'list'], { env: { ...process.env, ...env } });
+  const { child } = new CommandProcess(['list'], env);
   let stderr = '';
   child.stderr.on('data', (chunk: Buffer) => {
     stderr += chunk.toString();
@@ -89,7 +86,7 @@ it.each([
 ] as const)('exits with the conventional code for %s', async (signal, code) => {
   server.behavior = () => 'hang';
   const calls = server.calls.length;
-  const child = spawn(process.execPath, [binary, 'get', 'a'], { env: { ...process.env, ...env } });
+  const { child } = new CommandProcess(['get', 'a'], env);
   await until('the call to arrive', () => (server.calls.length > calls ? true : undefined));
   child.kill(signal);
   expect(await once(child, 'close')).toEqual([code, null]);

@@ -1,5 +1,6 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { get } from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
@@ -195,14 +196,13 @@ export class NodeProcess {
     this.#child?.kill(signal);
   }
 
-  async isReady(): Promise<boolean> {
-    try {
-      const answer = await fetch(`http://127.0.0.1:${this.ports.metrics}/readyz`);
-      await answer.text();
-      return answer.ok;
-    } catch {
-      return false; // not listening yet
-    }
+  /** Avoids `fetch`, which is slow to load and costs much more for each poll. */
+  isReady(): Promise<boolean> {
+    return new Promise((resolve) => {
+      get(`http://127.0.0.1:${this.ports.metrics}/readyz`, { agent: false }, (response) =>
+        resolve(response.resume().statusCode === 200),
+      ).on('error', () => resolve(false)); // not listening yet
+    });
   }
 
   /** Sends the signal and returns the exit code, or null if a signal killed the process. */

@@ -115,7 +115,11 @@ export function joinerFlags(
 
 export async function rolesOf(node: NodeProcess): Promise<Roles> {
   const { code, stdout } = await node.run(['member', 'list', '-j']);
-  if (code !== 0) return {};
+  return code === 0 ? parseRoles(stdout) : {};
+}
+
+/** Reads the output of `mokv member list -j`. */
+export function parseRoles(stdout: string): Roles {
   const { members } = JSON.parse(stdout) as { members: { id: string; raft: string | null }[] };
   return Object.fromEntries(members.flatMap(({ id, raft }) => (isRole(raft) ? [[id, raft]] : [])));
 }
