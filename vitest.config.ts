@@ -16,6 +16,7 @@ const sharedWorkers = {
   isolate: false,
   // Node loads the source itself. Vite's runner is slower to load it, and turns each use of an import into a getter call.
   experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: 'test/support/setup/resolve-source.ts',
   execArgv: [
     '--import=./test/support/setup/load-modules.ts',
     '--conditions=mokv-source',
@@ -36,9 +37,13 @@ const oneProcess = {
   ...sharedWorkers,
   testTimeout: 50_000,
   hookTimeout: 50_000,
-  setupFiles: ['compare-buffers', 'restore-option-names', 'share-compile-cache', 'skip-fsync'].map(
-    (name) => `test/support/setup/${name}.ts`,
-  ),
+  setupFiles: [
+    'resolve-source',
+    'compare-buffers',
+    'restore-option-names',
+    'share-compile-cache',
+    'skip-fsync',
+  ].map((name) => `test/support/setup/${name}.ts`),
   // The same build of React as in the bundle.
   env: { NODE_ENV: 'production' },
 };
@@ -48,12 +53,13 @@ const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
 /** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
 const shortenedTests = [
+  'src/cli/commands/revert/many-keys.test.ts',
   'src/node/kv/{apply-command,overdue-keys,request-ids,store}.test.ts',
   'src/node/kv/{retention/retention,snapshot/snapshot,snapshot/snapshot-history,tree/items}.test.ts',
   'src/node/{gossip/core/pool,maintenance/verification/contents-report,storage/restart}.test.ts',
   'src/tui/{screen/dashboard,text/text}.test.ts',
   'test/contract/gossip-fuzz.test.ts',
-  'test/scenarios/operator/histories.test.ts',
+  'test/scenarios/{operator/histories,trees/model}.test.ts',
   'test/sim/{sim,gossip-stalls}.test.ts',
 ];
 

@@ -3,7 +3,7 @@ import { commandsForEachTest } from '../../../test/support/cli/command-cluster.t
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
 describe('a folder in place of a key', () => {
-  const node = nodeForEachTest();
+  const node = nodeForEachTest({ sharesClient: true });
   beforeEach(() => node.kv.set('cfg/api/port', '80'));
 
   it.each([

@@ -1,8 +1,9 @@
 // Random commands against a real node. For more seeds:
-//   SEED=100 SEEDS=50 npx vitest run --project scenarios trees
+//   SEED=100 SEEDS=50 npx vitest run --project long-sim trees/model
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../support/cli/command-node.ts';
+import { isLongRun } from '../../support/run-length.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import {
   type Action,
@@ -26,7 +27,7 @@ beforeEach(() => {
 });
 
 const node = nodeForEachTest({ sharesClient: true });
-const steps = 40;
+const steps = isLongRun ? 40 : 16;
 const dayMs = 86_400_000;
 const seeds = Array.from(
   { length: Number(process.env.SEEDS ?? 2) },

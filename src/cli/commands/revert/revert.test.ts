@@ -199,17 +199,6 @@ describe('a command that took several revisions', () => {
     expect(await values()).toEqual(tree(300, 'old'));
   });
 
-  it('is undone from retained versions, and so is that revert', async () => {
-    await node.kv.retention.set('c/', { versions: 5 });
-    await node.kv.import(itemsOf(10_001, 'old'));
-    expect((await node.run('delete --prefix c/ -y')).stderr).toContain('multiple revisions');
-    await node.forgetHistory();
-    for (const count of [10_001, 0]) {
-      expect(await node.run('revert -yq --prefix c/')).toMatchObject({ exit: 0 });
-      expect(await node.kv.count({})).toMatchObject({ count });
-    }
-  });
-
   it('has only one revision reverted by --undo, with a hint for the rest', async () => {
     await change(tree(3, 'old'));
     await node.run('delete c/0 c/1 c/2');

@@ -3,7 +3,7 @@ import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts
 import { KvClient } from '../../../../client/kv-client.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 const stored = async () => (await node.run('list --values')).stdout;
 const marker = '{"op":"set","key":"m"}';
 const other = '{"op":"set","key":"x","value":"1"}';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
 
 describe('apply', () => {
-  const node = nodeForEachTest();
+  const node = nodeForEachTest({ sharesClient: true });
 
   it('prunes a sibling tree only with --include-siblings', async () => {
     await node.kv.set('shop-eu/pool', '1');
