@@ -3,6 +3,7 @@ import {
   chmod,
   chown,
   copyFile,
+  cp,
   mkdtemp,
   readdir,
   readFile,
@@ -12,19 +13,27 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/support/cli/command-run.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import { renewCertificates } from '../../../pki/renewal.ts';
 import { readRevocationFile } from '../../../pki/revocation-list.ts';
 
 const dayMs = 86_400_000;
+let original: string;
 let directory: string;
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'mokv-cert-'));
+  original = directory;
+  await cert('node', 'n1', '--host', '10.0.0.1', '--days', '30');
+  await cert('client', 'alice', '--days', '90');
+  return () => rm(original, { recursive: true });
+});
 
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'mokv-cert-'));
-  await cert('node', 'n1', '--host', '10.0.0.1', '--days', '30');
-  await cert('client', 'alice', '--days', '90');
+  await cp(original, directory, { recursive: true });
 });
 
 afterEach(() => rm(directory, { recursive: true, force: true }));
