@@ -54,6 +54,9 @@ const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 /** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
 const shortenedTests = [
   'src/cli/commands/revert/many-keys.test.ts',
+  'src/node/server/**/{cluster-users,import-keys,policy,range-keys,revision-at}.test.ts',
+  'src/node/server/grpc/unauthenticated-connections.test.ts',
+  'src/client/keys/pipeline.test.ts',
   'src/node/kv/{apply-command,overdue-keys,request-ids,store}.test.ts',
   'src/node/kv/{retention/retention,snapshot/snapshot,snapshot/snapshot-history,tree/items}.test.ts',
   'src/node/{gossip/core/pool,maintenance/verification/contents-report,storage/restart}.test.ts',

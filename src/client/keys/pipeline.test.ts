@@ -1,5 +1,7 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { scaledRuns } from '../../../test/support/run-length.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
 
@@ -140,13 +142,16 @@ describe('a pipeline', () => {
     const client = context.client();
     const end = new AbortController();
     const { signal } = end;
-    await Promise.all(numbers(20_000).map((number) => client.set(`k${number}`, '1', { signal })));
+    const count = scaledRuns(20_000);
+    await Promise.all(numbers(count).map((number) => client.set(`k${number}`, '1', { signal })));
     context.server(0).behavior = () => 'hang';
-    const reads = Promise.allSettled(numbers(20_000).map(() => client.get('k1', { signal })));
+    const reads = Promise.allSettled(numbers(count).map(() => client.get('k1', { signal })));
     await expect.poll(() => callsOf(0).at(-1)).toMatch('pipelined');
+    // Adding a listener scans the others, so one for each operation would take quadratic time.
+    expect(getEventListeners(signal, 'abort')).toHaveLength(1);
     end.abort();
     const cancelled = (await reads).filter((read) => read.status === 'rejected');
-    expect(cancelled).toHaveLength(20_000);
+    expect(cancelled).toHaveLength(count);
   });
 
   it('reports an unknown outcome on timeout and continues', async () => {

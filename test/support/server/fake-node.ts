@@ -9,6 +9,7 @@ import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
 import { findUnsupportedFeature } from '../../../src/node/kv/commands/command-versions.ts';
 import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
+import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
@@ -166,6 +167,10 @@ export class FakeNode implements LocalNode {
 
   limitStore(bytesMax: number): void {
     this.quota = fixedQuota(() => this.#store, bytesMax);
+  }
+
+  limitHistory(historyBytes: number): void {
+    this.apply({ type: 'setLimits', limits: { ...defaultStateLimits, historyBytes } });
   }
 
   get storeBytes(): number {

@@ -35,8 +35,12 @@ const [, change] = $defs.Change.allOf;
 $defs.Change = { ...change, properties: { ...$defs.Item.properties, ...change.properties } };
 for (const name of Object.keys($defs)) $defs[name].additionalProperties = false;
 
+const schemas = new Map<string, z.ZodType>();
+
 export function expectSchema(name: string, json: unknown): void {
-  z.fromJSONSchema({ ...$defs[name], $defs }).parse(json);
+  const schema = schemas.get(name) ?? z.fromJSONSchema({ ...$defs[name], $defs });
+  schemas.set(name, schema);
+  schema.parse(json);
 }
 
 /** Asserts that the response matches the OpenAPI spec. */

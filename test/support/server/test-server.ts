@@ -80,6 +80,7 @@ export interface TestServerOptions {
   /** Defaults to a large memory pool. */
   readonly pool?: MemoryPool;
   readonly host?: string;
+  readonly connectionsPerAddressMax?: number;
   /** Whether the fake node has a leader at startup. */
   readonly hasLeader?: boolean;
   readonly audit?: FakeAudit;
@@ -218,6 +219,7 @@ export class TestServer {
     policy,
     model = modelText,
     host = '127.0.0.1',
+    connectionsPerAddressMax = 960,
     hasLeader = true,
     ...parts
   }: TestServerOptions): Promise<TestServer> {
@@ -229,7 +231,7 @@ export class TestServer {
     testServer.node.hasLeader = hasLeader;
     await promises.writeFile(testServer.modelFile, model);
     await promises.writeFile(testServer.policyFile, policy);
-    await testServer.#start(host);
+    await testServer.#start(host, connectionsPerAddressMax);
     return testServer;
   }
 
@@ -316,7 +318,7 @@ export class TestServer {
     this.#identity.release();
   }
 
-  async #start(host: string): Promise<void> {
+  async #start(host: string, connectionsPerAddressMax: number): Promise<void> {
     const { log, modelFile, policyFile } = this;
     this.#authorization = await openAuthorization({
       files: { modelFile, policyFile },
@@ -359,7 +361,7 @@ export class TestServer {
       log,
       limits: {
         connectionsMax: 1024,
-        connectionsPerAddressMax: 960,
+        connectionsPerAddressMax,
         memory: this.memory.clients,
       },
       tls: this.#server.accept,

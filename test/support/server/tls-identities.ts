@@ -10,8 +10,11 @@ import {
 } from '../../../src/pki/authority.ts';
 import type { NamePart } from '../../../src/pki/profiles.ts';
 import type { KeyPurpose } from '../../../src/pki/sign-certificate.ts';
+import { reissueCertificate } from './reissue-certificate.ts';
 
 const hourMs = 60 * 60 * 1000;
+/** As `issueCertificate` backdates a short-lived certificate. */
+const backdateMs = 5 * 60_000;
 
 export interface ClientIdentity {
   readonly ca: string;
@@ -28,6 +31,7 @@ interface Leaf {
 /** A test CA that issues server and client certificates. */
 export class TestAuthority {
   readonly #made: NewAuthority;
+  readonly #firstOfUser = new Map<string, ClientIdentity>();
 
   private constructor(made: NewAuthority) {
     this.#made = made;
@@ -76,8 +80,15 @@ export class TestAuthority {
     };
   }
 
-  client(user: string): Promise<ClientIdentity> {
-    return this.leaf({ subject: commonName(user) });
+  /** Issues a new certificate and key that are valid for one hour. */
+  async client(user: string): Promise<ClientIdentity> {
+    const first = this.#firstOfUser.get(user);
+    const validity = [Date.now() - backdateMs, Date.now() + hourMs] as const;
+    if (first && validity[1] < this.#made.authority.notAfter.getTime())
+      return { ...first, ...reissueCertificate(first.cert, this.#made.keyPem, validity) };
+    const identity = await this.leaf({ subject: commonName(user) });
+    this.#firstOfUser.set(user, identity);
+    return identity;
   }
 
   /** Issues a leaf certificate that is valid for one hour from `now`. */

@@ -2,6 +2,7 @@ import { newEnforcer, newModelFromString } from 'casbin';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { processorMs } from '../../../../test/support/processor-time.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { modelText, policyText } from '../../../pki/default-acl.ts';
 import { parseAclModel } from './acl-model.ts';
 import { compilePolicy, type Policy } from './policy.ts';
@@ -108,7 +109,7 @@ describe('Policy', () => {
           }
         },
       ),
-      { numRuns: 100 },
+      { numRuns: scaledRuns(100) },
     );
   });
 

@@ -27,7 +27,7 @@ import { routes } from './routes.ts';
 /** Serves /v1/keys and etcd's JSON API. Each HTTP request is converted to a call and dispatched like a gRPC call. */
 export class Gateway {
   readonly #server: Pick<CallServer, 'open' | 'pacer'>;
-  #etcdBindings: ReadonlyMap<string, HttpBinding> | undefined;
+  static #etcdBindings: ReadonlyMap<string, HttpBinding> | undefined;
 
   constructor(server: Pick<CallServer, 'open' | 'pacer'>) {
     this.#server = server;
@@ -70,8 +70,8 @@ export class Gateway {
     if (originError) return errorReply(403, statusCodes.PERMISSION_DENIED, originError.message);
     const [, path] = /^\/v3(?:beta)?\/([^?]*)/.exec(target) ?? [];
     if (path !== undefined) {
-      this.#etcdBindings ??= createEtcdBindings();
-      const binding = this.#etcdBindings.get(path);
+      Gateway.#etcdBindings ??= createEtcdBindings();
+      const binding = Gateway.#etcdBindings.get(path);
       if (binding === undefined) return errorReply(404, statusCodes.NOT_FOUND, 'Not Found');
       return method === 'POST'
         ? binding

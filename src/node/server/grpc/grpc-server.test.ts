@@ -165,7 +165,8 @@ describe('the gRPC server', () => {
     const socket = await handshake({ ...(await server.authority.client('root')), socket: near });
     expect(await aliveAfterRoundTrip(socket)).toBe(true);
     const closing = server.server.close({ idleMs: 5000 });
-    await once(tcp, 'end');
+    // The server sends GOAWAY, then waits for a ping ACK that this client never sends.
+    await once(socket, 'data');
     tcp.resetAndDestroy();
     await expect(closing).resolves.toBeUndefined();
   });

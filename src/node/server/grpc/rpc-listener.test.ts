@@ -125,15 +125,19 @@ describe('listenRpc', () => {
   });
 
   it('reuses the slot of a closed connection', async () => {
-    const server = await TestServer.start({ policy: 'p, root, *, consume\n' });
+    const server = await TestServer.start({
+      policy: 'p, root, *, consume\n',
+      connectionsPerAddressMax: 16,
+    });
     const { ca, cert, key } = await server.authority.client('root');
     for (let round = 0; round < 3; round += 1) {
-      const sockets = Array.from({ length: 100 }, () =>
+      const sockets = Array.from({ length: 10 }, () =>
         connectTls({ port: server.port, host: '127.0.0.1', ca, cert, key, ALPNProtocols: ['h2'] }),
       );
       await Promise.all(sockets.map((socket) => once(socket, 'secureConnect')));
       for (const socket of sockets) socket.destroy();
       await Promise.all(sockets.map((socket) => once(socket, 'close')));
+      await until('the server to see them close', () => server.connections === 0 || undefined);
     }
     expect(server.log.lines.filter(({ message }) => message.includes('too many'))).toEqual([]);
     await server.stop();

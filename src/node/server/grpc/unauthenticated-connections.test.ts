@@ -5,6 +5,7 @@ import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { badHttp1, badHttp2 } from '../../../../test/support/server/bad-requests.ts';
 import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
 import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
@@ -256,7 +257,7 @@ describe.each([
         socket.end();
         await closed;
       }),
-      { numRuns: 40, seed: 1 },
+      { numRuns: scaledRuns(40), seed: 1 },
     );
     expect(server.calls).not.toEqual([]);
     if (!hasToken) expect(server.node.revision).toBe(revision);

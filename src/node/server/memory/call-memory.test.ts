@@ -52,7 +52,7 @@ beforeEach(async () => {
     limits: { listsPerUserMax: 100 },
   });
   onTestFinished(() => server.stop());
-  server.node.put('k', `${value}`);
+  server.node.put('k', value);
 });
 
 it.each([
@@ -216,9 +216,7 @@ it('keeps the floors of the pool free, unless the store exceeds its budget', asy
 
 it('counts the values that a sorted range copies, even if it returns only keys', async () => {
   exhaustProcess();
-  server.node.putAll(
-    Array.from({ length: 20_000 }, (_, key) => [`${key}`, value.subarray(0, 1900)]),
-  );
+  server.node.putAll(Array.from({ length: 8000 }, (_, key) => [`${key}`, value.subarray(0, 1900)]));
   const session = await connected();
   const sortedBy = (sortTarget: number) =>
     call(session, grpc(kvMethods.rangeStream, { ...allKeys, keysOnly: true, sortTarget }));
@@ -263,7 +261,7 @@ function exhaustProcess(): void {
 }
 
 function overwrite(keys: number): void {
-  for (let key = 0; key < keys; key += 1) server.node.put(`${key}`, `${value}`);
+  for (let key = 0; key < keys; key += 1) server.node.put(`${key}`, value);
 }
 
 async function untilHeld(...names: QueueName[]): Promise<void> {

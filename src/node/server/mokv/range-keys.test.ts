@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { itemsOf } from '../../../../test/support/kv/any-items.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, type mokv } from '../../../api/gen/messages.js';
@@ -424,6 +425,6 @@ it('returns the same result whether groups are counted in the tree or scanned', 
         expect(await answer(true)).toEqual(await answer(false));
       },
     ),
-    { numRuns: 300 },
+    { numRuns: scaledRuns(300) },
   );
 });

@@ -11,6 +11,7 @@ import { keysService } from '../../../api/services.ts';
 import { errorFromStatus } from '../../../api/status.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { noHistory } from '../../kv/history/history.ts';
+import { stateBytesMin } from '../../kv/state-limits.ts';
 import { Store } from '../../kv/store.ts';
 import { emptyState } from '../../kv/store-state.ts';
 
@@ -202,6 +203,7 @@ describe('Watch', () => {
   });
 
   it('reports progress early when its resume point is about to be compacted', async () => {
+    server.node.limitHistory(stateBytesMin);
     const stream = await liveWatch({ range: { prefix: 'a' }, progressIntervalMs: 600_000 });
     const large = 'v'.repeat(1_000_000);
     while (server.node.history.compactedRevision === 0) server.node.put('b', large);
@@ -306,13 +308,15 @@ describe('Watch', () => {
       stream.pause();
       for (let turn = 0; turn < 500; turn += 1) await new Promise(setImmediate);
       stream.resume();
-      await until('all of it', () => stream.messages.flatMap(eventsOf).length >= 200 || undefined);
-      expect(stream.messages.flatMap(eventsOf)).toHaveLength(200);
+      const received = () => stream.messages.flatMap(({ events }) => events);
+      await until('all of it', () => received().length >= 200 || undefined);
+      expect(received()).toHaveLength(200);
       stream.cancel();
     }
   });
 
   it('delivers a revision with thousands of keys completely and in order, even if too large for the history', async () => {
+    server.node.limitHistory(stateBytesMin);
     const keys = Array.from({ length: 5000 }, (_, at) => `app/${10_000 + at}`);
     const deleteAll = {
       type: 'deleteRange',
@@ -324,7 +328,7 @@ describe('Watch', () => {
       ...[...keys, 'app/a'].map((key) => `${revision} -${key}`),
       `${revision + 1} app/b=2`,
     ];
-    for (const valueBytes of [0, 14_000]) {
+    for (const valueBytes of [0, 1700]) {
       server.node.putAll(keys.map((key) => [key, 'x'.repeat(valueBytes)]));
       const revision = server.node.revision + 2;
       const live = await liveWatch({ range: { prefix: 'app/' } });
@@ -349,8 +353,9 @@ describe('Watch', () => {
   });
 
   it('on one key continues through revisions too large for the history', async () => {
+    server.node.limitHistory(stateBytesMin);
     const large = (prefix: string) =>
-      Array.from({ length: 2100 }, (_, at) => [`${prefix}/${at}`, 'x'.repeat(32_000)] as const);
+      Array.from({ length: 2100 }, (_, at) => [`${prefix}/${at}`, 'x'.repeat(4000)] as const);
     server.node.putAll([...large('a'), ...large('b')]);
     const stream = await liveWatch({ range: { start: 'a/7', end: 'a/70' } });
     for (const start of ['a/', 'b/']) {

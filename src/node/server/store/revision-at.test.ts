@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { newStore, restoreOf, resultOf } from '../../../../test/support/kv/past-model.ts';
 import { raiseVersion } from '../../../../test/support/kv/store-model.ts';
+import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { seededRandom } from '../../../../test/support/seeded-random.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
@@ -140,7 +141,8 @@ describe.each([
     const random = seededRandom(1);
     const error = () => (Math.floor(random() * 7) - 3) * (random() < 0.5 ? hourMs : 300_000);
     let resolved = 0;
-    for (let run = 0; run < 60; run += 1) {
+    const runs = scaledRuns(60);
+    for (let run = 0; run < runs; run += 1) {
       const errors = [0, error(), error(), error(), 0];
       const { leader, times } = play(errors);
       for (const [at, timeMs] of times.entries()) {
@@ -149,7 +151,7 @@ describe.each([
         if (found === `${at}`) resolved += 1;
       }
     }
-    expect(resolved).toBeGreaterThan(180);
+    expect(resolved).toBeGreaterThan(3 * runs);
   });
 
   it.each([2 * hourMs, -2 * hourMs])(

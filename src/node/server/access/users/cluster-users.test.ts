@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { scaledRuns } from '../../../../../test/support/run-length.ts';
 import { mokv } from '../../../../api/gen/messages.js';
 import { modelText } from '../../../../pki/default-acl.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
@@ -84,7 +85,7 @@ it('decides the same after any changes as a node that starts from the result', a
         expect(encodedSubjectsBytes(node.subjects)).toBe(encoded.finish().length);
       }
     }),
-    { seed: 1 },
+    { seed: 1, numRuns: scaledRuns(100) },
   );
 });
 

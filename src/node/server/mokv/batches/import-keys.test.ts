@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { isLongRun } from '../../../../../test/support/run-length.ts';
 import { sendAll } from '../../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../../api/gen/messages.js';
@@ -96,13 +97,13 @@ describe('Import', () => {
   it('tracks at most 64 MiB of new keys on a dry run', async () => {
     const names = (part: number) =>
       Array.from({ length: 900 }, (_, at) => item(`${part * 900 + at}`.padStart(4096, '0')));
-    const requests = Array.from({ length: 19 }, (_, part) => ({ items: names(part) }));
     const dryRun = { ifAbsent: true, dryRun: true };
-    expect(
-      await importAll(requests.slice(0, 17).map((each) => ({ ...each, ...dryRun }))),
-    ).toMatchObject({ code: 'OK' });
-    expect(await importAll(requests.map((each) => ({ ...each, ...dryRun })))).toMatchObject({
+    const requests = Array.from({ length: 18 }, (_, part) => ({ items: names(part), ...dryRun }));
+    if (isLongRun) expect(await importAll(requests.slice(0, 17))).toMatchObject({ code: 'OK' });
+    // Each key counts as its 4,096 bytes and 60 bytes of overhead.
+    expect(await importAll(requests)).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
+      details: expect.stringContaining('limit reached at 16148 keys'),
     });
   });
 
