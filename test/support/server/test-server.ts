@@ -215,23 +215,17 @@ export class TestServer {
     this.rpcs = [...rpcs, ...healthRpcs(this.readiness, rpcs, 256)];
   }
 
-  static async start({
-    policy,
-    model = modelText,
-    host = '127.0.0.1',
-    connectionsPerAddressMax = 960,
-    hasLeader = true,
-    ...parts
-  }: TestServerOptions): Promise<TestServer> {
+  static async start(options: TestServerOptions): Promise<TestServer> {
+    const { policy, model = modelText, hasLeader = true } = options;
     const directory = await promises.mkdtemp(join(tmpdir(), 'mokv-testServer-'));
-    const testServer = new TestServer(await ServerIdentity.take(), directory, {
-      ...parts,
-      policy,
-    });
+    const testServer = new TestServer(await ServerIdentity.take(), directory, options);
     testServer.node.hasLeader = hasLeader;
+    // Catch up now, because a fast test would otherwise race with the first readiness poll.
+    testServer.readiness.check();
+    testServer.node.barriers = 0;
     await promises.writeFile(testServer.modelFile, model);
     await promises.writeFile(testServer.policyFile, policy);
-    await testServer.#start(host, connectionsPerAddressMax);
+    await testServer.#start(options);
     return testServer;
   }
 
@@ -318,7 +312,10 @@ export class TestServer {
     this.#identity.release();
   }
 
-  async #start(host: string, connectionsPerAddressMax: number): Promise<void> {
+  async #start({
+    host = '127.0.0.1',
+    connectionsPerAddressMax = 960,
+  }: TestServerOptions): Promise<void> {
     const { log, modelFile, policyFile } = this;
     this.#authorization = await openAuthorization({
       files: { modelFile, policyFile },
