@@ -51,7 +51,7 @@ const oneProcess = {
 /** Simulations need a long timeout, because .ci/run runs them at low CPU priority. */
 const simulation = { ...oneProcess, testTimeout: 1_200_000 };
 
-/** Seeded tests with a short form in `npm test`, and a full one in `long-sim`. See test/support/run-length.ts. */
+/** Seeded tests with a short form in `npm test`, and a full one in `long`. See test/support/run-length.ts. */
 const shortenedTests = [
   'src/cli/commands/revert/many-keys.test.ts',
   'src/node/server/**/{cluster-users,import-keys,policy,range-keys,revision-at}.test.ts',
@@ -66,7 +66,7 @@ const shortenedTests = [
   'test/sim/{sim,gossip-stalls}.test.ts',
 ];
 
-const longSimulation = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' } };
+const fullLength = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' } };
 
 const onOldestNode = {
   ...realProcesses,
@@ -119,7 +119,7 @@ export default defineConfig({
     // Raise the poll timeout, because a busy machine can stall a process for longer than the 1 s default.
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
-      // Projects run by `npm test`. They need only Node and must finish within five minutes on two cores.
+      // Projects run by `npm test`. They need only Node.
       project(
         'unit',
         oneProcess,
@@ -131,7 +131,8 @@ export default defineConfig({
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', { ...realProcesses, ...sharedWorkers }, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
-      project('long-sim', longSimulation, ['test/sim/long/*.test.ts', ...shortenedTests]),
+      project('long', fullLength, shortenedTests),
+      project('long-sim', simulation, ['test/sim/long/*.test.ts']),
       project('system', realProcesses, [
         'test/{system,leaks}/**/*.test.ts',
         'test/compat/*.test.ts',

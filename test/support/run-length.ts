@@ -1,4 +1,4 @@
-/** Set by the `long-sim` project, which runs the files in `shortenedTests` (vitest.config.ts) at full length. */
+/** Set by the `long` project, which runs the files in `shortenedTests` (vitest.config.ts) at full length. */
 export const isLongRun = process.env.MOKV_TEST_LONG === 'true';
 
 /** How many random cases to try: all of them in a long run, and a fifth in `npm test`. */

@@ -1,5 +1,5 @@
 // Random commands against a real node. For more seeds:
-//   SEED=100 SEEDS=50 npx vitest run --project long-sim trees/model
+//   SEED=100 SEEDS=50 npx vitest run --project long trees/model
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../support/cli/command-node.ts';
