@@ -163,3 +163,10 @@ it('emits no process warning for a flag before a command with many subcommands',
   await parse('-q cert expiry');
   expect(emitWarning).not.toHaveBeenCalled();
 });
+
+it('does not let a last flag without a value consume the endpoints before the command', async () => {
+  const parsed = await parse('-e prod:1 set k -m');
+  expect(parsed.usageError?.message).toBe("option '-m, --note <text>' argument missing");
+  expect((await parse('-o json set k v -m')).isJson).toBe(true);
+  expect((await parse('-e prod:1 set k v --note=')).usageError).toBeUndefined();
+});

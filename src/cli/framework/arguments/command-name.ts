@@ -85,8 +85,13 @@ export function withFlags(
   flags: readonly string[] = [],
   options: readonly Option[] = [],
 ): readonly string[] {
-  const literals = flags.length === 0 ? undefined : splitWords(options, words).literals;
-  return words.toSpliced(literals ? -literals.length - 1 : words.length, 0, ...flags);
+  if (flags[0] === undefined) return words;
+  const { literals, flags: given } = splitWords(options, words);
+  if (literals) return words.toSpliced(-literals.length - 1, 0, ...flags);
+  // A last flag that lacks its value would consume the -e of `-e HOST`, and turn HOST into an argument.
+  const { option, value } = given.at(-1) ?? {};
+  const lacksValue = value === '' && [option?.short, option?.long].includes(words.at(-1));
+  return words.toSpliced(lacksValue && flagLength(flags[0]) === 2 ? -1 : words.length, 0, ...flags);
 }
 
 /** Whether `-h` specifies a host, as in redis-cli, instead of requesting help. */
