@@ -6,11 +6,13 @@ import { manPages } from './build/man-pages.ts';
 import { commandsPage } from './reference/commands.ts';
 import { configurationPage } from './reference/configuration.ts';
 import { exitCodesPage } from './reference/exit-codes.ts';
+import { safetyChecksPage } from './reference/safety-checks.ts';
 
 const pages = {
   commands: await commandsPage(),
   configuration: configurationPage(),
   'exit-codes': exitCodesPage(),
+  'safety-checks': safetyChecksPage(),
 };
 
 for (const [name, page] of Object.entries(pages)) {

@@ -1,6 +1,7 @@
 import {
   type ConnectionEnvironment,
   variableNames as connectionVariables,
+  parseBoolean,
   readConnectionEnvironment,
   readVariable,
 } from '../../client/contexts/connection-environment.ts';
@@ -11,6 +12,7 @@ export const variableNames = {
   timeout: 'MOKV_TIMEOUT',
   output: 'MOKV_OUTPUT',
   consistency: 'MOKV_CONSISTENCY',
+  strict: 'MOKV_STRICT',
   completeKeys: 'MOKV_COMPLETE_KEYS',
   stateHome: 'XDG_STATE_HOME',
   historyFile: 'MOKV_HISTFILE',
@@ -45,6 +47,11 @@ export type Environment = Readonly<Record<VariableKey, string | undefined>> & Co
 export function readEnvironment(): Environment {
   const values = Object.entries(variableNames).map(([key, name]) => [key, readVariable(name)]);
   return { ...Object.fromEntries(values), ...readConnectionEnvironment() };
+}
+
+/** Whether safety checks refuse instead of asking or warning. `--strict` sets the variable for its command. */
+export function isStrict({ strict = 'false' }: Environment): boolean {
+  return strict === '1' || (strict !== '0' && parseBoolean(strict, variableNames.strict));
 }
 
 /** Returns the raw environment for `mokv serve`, which accepts every setting as a MOKV_* variable. */

@@ -54,7 +54,7 @@ export function errorReport(
   { kind, json } = reportFor(undefined),
 ): { readonly text: string; readonly exit: number; readonly hasHint: boolean } {
   const known = asMokvError(error);
-  const { code, message, requestId } = known;
+  const { code, message, metadata, requestId } = known;
   const exit = exitCodeOf(code, kind);
   // If a write's response was lost, its outcome can still be looked up by request ID for a while.
   const request_id = requestId && `${requestId.client}/${requestId.sequence}`;
@@ -63,7 +63,7 @@ export function errorReport(
     : known.hint;
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const lines = json
-    ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
+    ? `${jsonText({ error: { code, exit, message, hint, request_id, check: metadata.check } })}\n`
     : formatStderrMessage(message, hint, program);
   return { text: redactSecrets(stack + lines), exit, hasHint: hint !== undefined };
 }

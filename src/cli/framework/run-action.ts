@@ -8,7 +8,7 @@ import {
   type ParsedCommand,
   withOptions,
 } from './command-context.ts';
-import { type Environment, type VariableKey, variableNames } from './environment.ts';
+import { type Environment, isStrict, type VariableKey, variableNames } from './environment.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 import { formatStderrMessage, isJson, outputFormats, writeRaw } from './output/output.ts';
 
@@ -19,8 +19,12 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   if (parsed.error || command === undefined || declaration === undefined) throw parsed.error;
   applyEnvironment(command, context.environment);
   const timeoutSource = command.getOptionValueSource('timeout');
-  const options = { ...command.opts<OutputOptions>(), timeoutSource };
-  const run = Object.assign(withOptions(context, options), { parsed });
+  const options = { ...command.opts<OutputOptions & { strict?: true }>(), timeoutSource };
+  // The REPL and the dashboard pass their environment on to the commands that they run.
+  const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
+  // Reject an invalid value now, and not on the day that a check fails.
+  isStrict(environment);
+  const run = Object.assign(withOptions(context, options), { parsed, environment });
   const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
   if (declaration.connection === 'none') return act();
   const expiry = context.clients?.expiry ?? new ExpiryWarnings();

@@ -1,4 +1,6 @@
 import { homedir } from 'node:os';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 
 /** Environment variables that configure the cluster endpoints and client credentials. */
 export const variableNames = {
@@ -52,6 +54,11 @@ export function readConnectionEnvironment(): ConnectionEnvironment {
 /** Reads an environment variable, treating an empty value as unset like POSIX tools do. */
 export function readVariable(name: string): string | undefined {
   return process.env[name] || undefined;
+}
+
+export function parseBoolean(text: string, name: string): boolean {
+  if (text === 'true' || text === 'false') return text === 'true';
+  throw new MokvError('USAGE', `${name}: expected true or false, got ${quoted(text)}`);
 }
 
 function homeDirectory(): string | undefined {

@@ -5,7 +5,12 @@ import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
-import { type ConnectionEnvironment, systemCa, variableNames } from './connection-environment.ts';
+import {
+  type ConnectionEnvironment,
+  parseBoolean,
+  systemCa,
+  variableNames,
+} from './connection-environment.ts';
 import { contextFilePath, readContexts } from './context-file.ts';
 import { readDevCluster } from './dev-cluster-file.ts';
 import { defaultCertDir, readManagedEndpoints } from './local-node.ts';
@@ -257,7 +262,7 @@ function layerFromVariables(environment: ConnectionEnvironment): Layer {
   const { insecure: text, ...texts } = environment;
   const name = variableNames.insecure;
   const insecure =
-    text === undefined ? undefined : { value: parseInsecure(text, name), source: `env ${name}` };
+    text === undefined ? undefined : { value: parseBoolean(text, name), source: `env ${name}` };
   const given = collectSettings(texts, (setting) => `env ${variableNames[setting]}`);
   const token = inline(texts.token, variableNames.token, `env ${variableNames.token}`);
   return { insecure, given: withToken(given, token) };
@@ -351,7 +356,3 @@ function collectSettings(
 }
 
 /** Parses `true` or `false`. Throws USAGE for any other value. */
-function parseInsecure(text: string, name: string): boolean {
-  if (text === 'true' || text === 'false') return text === 'true';
-  throw new MokvError('USAGE', `${name}: expected true or false, got ${quoted(text)}`);
-}

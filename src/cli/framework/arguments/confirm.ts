@@ -37,7 +37,7 @@ export function requireConfirmable(
  * context name. Any other input, or EOF, rejects with DECLINED.
  */
 export async function confirm(
-  run: LocalRun<ConfirmOptions & AddressOptions>,
+  run: LocalRun<Partial<ConfirmOptions> & AddressOptions>,
   question: string,
 ): Promise<void> {
   if (run.options.yes) return;

@@ -75,6 +75,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   historyFile: 'REPL history file; /dev/null disables history',
   stateHome: 'base directory for mokv/history (default: ~/.local/state)',
   output: 'same as --output, for commands that support the format',
+  strict: 'if true or 1, same as --strict',
   certDir: 'cert-dir of a managed node on this machine',
   configHome: 'base directory for mokv/config.yaml (default: ~/.config)',
   mokvNoColor: 'if set, disables colors in mokv',

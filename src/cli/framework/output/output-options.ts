@@ -19,6 +19,12 @@ export function addOutputOptions(command: Command, formats: readonly OutputForma
     .addOption(new Option('--color <when>', 'use colors').choices(['auto', 'always', 'never']));
 }
 
+/** Every command has it, so that a wrapper script can always pass it. */
+export function strictFlag(): Option {
+  const description = 'fail instead of warning about a probable mistake';
+  return new Option('--strict', description).helpGroup('Output:');
+}
+
 /** Creates the parser for `-o`. Accepts etcdctl's `simple` as an alias for `plain`. */
 function formatParser(formats: readonly OutputFormat[]): (text: string) => OutputFormat {
   return (text) => {

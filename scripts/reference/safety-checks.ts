@@ -1,0 +1,51 @@
+import { type SafetyCheck, safetyChecks } from '../../src/shared/safety-checks.ts';
+import { code, table } from './markdown.ts';
+
+/** What each check detects, and how to state the intent, which silences it. */
+const descriptions: Record<SafetyCheck, readonly [detects: string, intent: string]> = {
+  // Keys
+  'empty-input': ['`set` reads an empty value from stdin', "`--allow-empty`, or the value `''`"],
+
+  // Trees
+
+  // Files
+
+  // Programs
+
+  // Clusters
+  'separate-rotation': [
+    '`cert rotate-ca trust` runs in the former CA directory of a managed cluster',
+    'TODO',
+  ],
+};
+
+const kinds = { 'wrong-result': 'wrong result', 'data-loss': 'data loss', mistake: 'mistake' };
+
+export function safetyChecksPage(): string {
+  const rows = Object.entries(safetyChecks).map(([check, kind]) => [
+    code(check),
+    kinds[kind],
+    ...descriptions[check as SafetyCheck],
+  ]);
+  return `# Safety checks
+
+Before it changes anything, mokv checks for calls that are probably accidents. One rule decides what happens then:
+
+| Kind         | At a terminal | In a script                       | In strict mode |
+| ------------ | ------------- | --------------------------------- | -------------- |
+| wrong result | refuses       | refuses                           | refuses        |
+| data loss    | asks          | continues, and warns despite \`-q\` | refuses        |
+| mistake      | asks          | continues, and warns              | refuses        |
+
+Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. On \`mokv repl\` and \`mokv top\`,
+the flag applies to every command that you run there. A later release may add checks, which strict mode then enforces.
+
+A command counts as a script if stdin or stderr is not a terminal, or with \`--yes\` or \`--no-input\`. Commands that change
+nothing, such as \`diff\` or a dry run, and commands that run unattended, such as \`run\`, warn instead of asking.
+
+A refusal exits with code 2, and answering no exits with code 9. Neither changes anything. Each message ends with the
+code of its check in brackets, and a JSON error has it in \`check\`. The codes are stable.
+
+${table(['Code', 'Kind', 'Detects', 'If you mean it'], rows)}
+`;
+}

@@ -1,0 +1,42 @@
+import { describeRisk, type Risk, refusal, safetyChecks } from '../../shared/safety-checks.ts';
+import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
+import type { LocalRun } from './command-context.ts';
+import { isStrict } from './environment.ts';
+import { formatStderrMessage } from './output/output.ts';
+
+type CheckedRun = LocalRun<Partial<ConfirmOptions> & { readonly dryRun?: boolean | undefined }>;
+
+/**
+ * Applies the rule in shared/safety-checks.ts: rejects if the command must not continue. An answer can take long, so
+ * start the deadline of later requests afterward.
+ */
+export async function checkSafety(
+  run: CheckedRun,
+  ...risks: readonly (Risk | undefined)[]
+): Promise<void> {
+  warnOrRefuse(run, ...risks);
+  if (risks.some(Boolean) && canAsk(run)) await confirm(run, 'Continue?');
+}
+
+/** Like `checkSafety`, for a command that asks its own question next, changes nothing, or runs unattended. */
+export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefined)[]): void {
+  const found = risks.filter((risk) => risk !== undefined);
+  const refused =
+    found.find(({ check }) => stakeOf(check) === 'wrong-result') ??
+    found.find(() => isStrict(run.environment));
+  if (refused) throw refusal(refused);
+  for (const risk of found) {
+    if (run.options.quiet && stakeOf(risk.check) === 'mistake' && !canAsk(run)) continue;
+    run.stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, run.environment.program));
+  }
+}
+
+function stakeOf(check: Risk['check']): string {
+  return safetyChecks[check];
+}
+
+/** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
+function canAsk({ stdin, stderr, ask, options }: CheckedRun): boolean {
+  if (options.yes || options.input === false || options.dryRun) return false;
+  return stdin.isTTY === true && (stderr.isTTY === true || ask !== undefined);
+}

@@ -1,0 +1,42 @@
+import { MokvError } from './errors.ts';
+
+/**
+ * The safety checks by code, with what is at stake. Codes are stable. scripts/reference/safety-checks.ts describes each.
+ *
+ * - `wrong-result`: the call cannot have been meant, so it is always refused.
+ * - `mistake`: it may have been meant. mokv asks at a terminal, warns in a script, and refuses in strict mode.
+ * - `data-loss`: like `mistake`, but --quiet does not hide the warning.
+ */
+export const safetyChecks = {
+  // Keys
+  'empty-input': 'data-loss',
+
+  // Trees
+
+  // Files
+
+  // Programs
+
+  // Clusters
+  'separate-rotation': 'mistake',
+} as const satisfies Record<string, 'wrong-result' | 'data-loss' | 'mistake'>;
+
+export type SafetyCheck = keyof typeof safetyChecks;
+
+/** What a safety check has found. Report it before changing anything. */
+export interface Risk {
+  readonly check: SafetyCheck;
+  /** What the call would do. The same text serves as an error, a question and a warning. */
+  readonly message: string;
+  /** Names the flag or spelling that states the intent. */
+  readonly hint: string;
+}
+
+export function describeRisk({ check, message }: Risk): string {
+  return `${message} [${check}]`;
+}
+
+export function refusal(risk: Risk): MokvError {
+  const { check, hint } = risk;
+  return new MokvError('USAGE', describeRisk(risk), { hint, metadata: { check } });
+}
