@@ -4,7 +4,43 @@ import { code, table } from './markdown.ts';
 /** What each check detects, and how to state the intent, which silences it. */
 const descriptions: Record<SafetyCheck, readonly [detects: string, intent: string]> = {
   // Keys
-  'empty-input': ['`set` reads an empty value from stdin', "`--allow-empty`, or the value `''`"],
+  'empty-input': [
+    '`set` reads an empty value from stdin or a file',
+    "`--allow-empty`, or the value `''`",
+  ],
+  'flag-as-value': [
+    'A flag lacks its value and consumes the next flag, as in `-m $UNSET --json`',
+    '`--note=--json`',
+  ],
+  'ignored-condition': [
+    'A write would ignore `--dry-run` or a condition: `-m $UNSET --dry-run`, or `-modify-index` without `-cas`',
+    '`--note=--dry-run`, or add `-cas`',
+  ],
+  'unused-flag': ['A flag has no effect, such as `ttl --if-rev` without `--set`', 'Omit it'],
+  assignment: ['`set a=1 b=2` writes one key, named `a=1`', '`--` before the key'],
+  'lost-quotes': [
+    'A typed value such as `{a:1}` looks like JSON whose quotes the shell removed',
+    '`--` before the value',
+  ],
+  'leading-slash': [
+    '`set /a` in the interactive REPL creates a key although `a` exists',
+    '`--` before the key',
+  ],
+  'folder-as-key': ['A command for one key is given a folder, such as `a/`', '`--` before the key'],
+  'literal-wildcard': [
+    'A key or prefix contains `*`, which is not a wildcard there',
+    '`--` after the flags',
+  ],
+  'ambiguous-time': ['Daylight saving time repeats or skips a local time', 'Add a UTC offset'],
+  'clock-skew': ['A time matches several versions, because a clock was wrong', 'Pass a revision'],
+  'shell-syntax': [
+    'A word in the REPL looks like shell syntax, such as `job&` or `>out`',
+    'Quote it',
+  ],
+  'shell-operator': [
+    'The words after an operator would be deleted as keys, as in `delete a && get b`',
+    'Quote it',
+  ],
 
   // Trees
 

@@ -78,7 +78,7 @@ describe('set', () => {
     ['put k v', {}, 'v'],
     ['set k -', { stdin: Buffer.from([0, 255]) }, '\0\xff'],
     ['set k', { stdin: 'in\n' }, 'in\n'],
-    ['set k -', { stdin: '' }, ''],
+    ['set k - --allow-empty', { stdin: '' }, ''],
     ['set k -- -5', {}, '-5'],
     ['set -- k -', { stdin: 'unread' }, '-'],
     ['set k @@x', {}, '@x'],

@@ -156,7 +156,7 @@ describe('a REPL line', () => {
     ['set d |', 'expected COMMAND | PROGRAM'],
     ['set d 1; | cat', 'expected COMMAND | PROGRAM'],
     ['set d 1\nget d | cat', 'on a single line'],
-    ['set d 1; delete x && get a', 'unsupported shell syntax "&&"'],
+    ['set d 1; delete x && get a', '[shell-operator]'],
     ['set d', 'value'],
     ['set d -', 'no value'],
   ])('%s is rejected', async (line, said) => {

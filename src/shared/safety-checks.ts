@@ -10,6 +10,18 @@ import { MokvError } from './errors.ts';
 export const safetyChecks = {
   // Keys
   'empty-input': 'data-loss',
+  'flag-as-value': 'data-loss',
+  'ignored-condition': 'wrong-result',
+  'unused-flag': 'mistake',
+  assignment: 'mistake',
+  'lost-quotes': 'mistake',
+  'leading-slash': 'mistake',
+  'folder-as-key': 'mistake',
+  'literal-wildcard': 'mistake',
+  'ambiguous-time': 'mistake',
+  'clock-skew': 'wrong-result',
+  'shell-syntax': 'data-loss',
+  'shell-operator': 'wrong-result',
 
   // Trees
 

@@ -29,7 +29,8 @@ describe('a folder in place of a key', () => {
     const terminal = { stdin: 'terminal', isTerminal: true, isStderrTty: true } as const;
     const stderr = expect.stringContaining('is a folder');
     expect(await node.run('delete cfg/api', terminal)).toEqual({ exit: 0, stdout: '', stderr });
-    expect(await node.run('edit cfg/api/', terminal)).toEqual({ exit: 2, stdout: '', stderr });
+    const declined = { ...terminal, typed: 'n\n' };
+    expect(await node.run('edit cfg/api/', declined)).toEqual({ exit: 9, stdout: '', stderr });
   });
 
   it('is not inferred from a partial name', async () => {

@@ -3,10 +3,12 @@ import { hasKey } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
-import type { CommandContext } from '../framework/command-context.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
+import type { CommandContext, Run } from '../framework/command-context.ts';
 import { keyToPaste } from '../framework/output/key-to-paste.ts';
 
 /**
@@ -29,17 +31,16 @@ export async function slashHint(
   return undefined;
 }
 
-/** Returns a hint if a key with a leading slash also exists without the slash. */
-export async function slashVariantHint(
-  context: CommandContext,
-  client: KvClient,
-  read: ReadOptions,
-  key: string,
-): Promise<string | undefined> {
-  if (!/^\/./s.test(key)) return undefined;
+/** In the interactive REPL, `/` looks like the root. Detects a new key `/a` where `a` exists. */
+export async function slashVariantRisk(run: Run, key: string): Promise<Risk | undefined> {
+  if (!run.folder?.isTyped || !/^\/./s.test(key)) return undefined;
   const twin = key.slice(1);
-  const exists = (await orFailure(hasKey(client, singleKeyRange(twin), read))) === true;
-  return exists ? existsHint(context, twin, twin) : undefined;
+  const [hasTwin, exists] = await withClient(run, (client, call) =>
+    Promise.all([twin, key].map((one) => orFailure(hasKey(client, singleKeyRange(one), call)))),
+  );
+  if (hasTwin !== true || exists !== false) return undefined;
+  const hint = `${existsHint(run, twin, twin)}; if you mean it, put -- before the key`;
+  return { check: 'leading-slash', message: `this creates a new key ${quoted(key)}`, hint };
 }
 
 function existsHint(context: CommandContext, name: string, found: string): string {

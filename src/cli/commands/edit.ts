@@ -8,6 +8,7 @@ import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
 import { runChild } from '../../supervisor/process/run-child.ts';
@@ -15,7 +16,6 @@ import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import { folderHint } from '../advice/folder-hint.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
-import { isInteractiveRun } from '../framework/arguments/key-selection.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
 import {
@@ -26,6 +26,7 @@ import {
   printWarning,
   write,
 } from '../framework/output/output.ts';
+import { checkSafety, isLiteral } from '../framework/safety.ts';
 
 export const command = defineCommand({
   sentence: 'Edit a value in your editor, failing if it is modified concurrently.',
@@ -124,18 +125,22 @@ interface OriginalValue {
   readonly condition: Condition;
 }
 
-function readOriginal(run: Run, key: string): Promise<OriginalValue> {
-  return withClient(run, async (client, call) => {
-    const item = await client.find(key, call);
-    if (item)
-      return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
-    // Reject a folder name instead of opening an empty editor, which would hide the mistake. Skip this check in
-    // scripts, which may really mean a key that ends in `/`.
-    const keys = key.endsWith('/') && isInteractiveRun(run) ? [key] : [];
-    const hint = await folderHint(run, client, call, { keys, command: 'list' });
-    if (hint) throw new MokvError('USAGE', 'cannot edit a folder', { hint });
-    return { value: new Uint8Array(0), condition: { type: 'absent' } };
-  });
+async function readOriginal(run: Run, key: string): Promise<OriginalValue> {
+  const item = await withClient(run, (client, call) => client.find(key, call));
+  if (item)
+    return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
+  await checkSafety(run, await folderRisk(run, key));
+  return { value: new Uint8Array(0), condition: { type: 'absent' } };
+}
+
+/** An empty editor would hide that the user has named a folder. */
+async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
+  if (!key.endsWith('/') || isLiteral(run)) return undefined;
+  const request = { keys: [key], command: 'list' };
+  const found = await withClient(run, (client, call) => folderHint(run, client, call, request));
+  if (found === undefined) return undefined;
+  const hint = `${found}; if you mean it, put -- before the key`;
+  return { check: 'folder-as-key', message: `this creates a key named ${quoted(key)}`, hint };
 }
 
 /**

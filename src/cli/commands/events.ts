@@ -108,9 +108,9 @@ async function fetchPastEvents(
 
 function selectEvents(
   past: readonly ClusterEvent[],
-  { since = 0, last }: OptionsOf<typeof flags>,
+  { since, last }: OptionsOf<typeof flags>,
 ): ClusterEvent[] {
-  const recent = past.filter(({ timeMs }) => timeMs >= since);
+  const recent = past.filter(({ timeMs }) => timeMs >= (since?.timeMs ?? 0));
   return last === undefined ? recent : recent.slice(-last);
 }
 

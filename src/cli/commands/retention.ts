@@ -3,6 +3,7 @@ import type { RetentionRule } from '../../client/keys/retention-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import {
@@ -14,14 +15,9 @@ import {
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, numberUpTo, parseTtl } from '../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../framework/command-context.ts';
-import {
-  listFormats,
-  printListing,
-  printNote,
-  printResult,
-  printWarning,
-} from '../framework/output/output.ts';
+import { listFormats, printListing, printNote, printResult } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
+import { checkSafety, isLiteral, warnOrRefuse } from '../framework/safety.ts';
 
 const prefixArgument = argument('<prefix>', "key prefix; '' for all keys");
 
@@ -133,6 +129,7 @@ async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
       },
     );
   }
+  await checkSafety(run, wildcardRisk(run, prefix));
   await withClient(run, (client, call) =>
     client.retention.set(prefix, { versions, deletedMs }, call),
   );
@@ -140,12 +137,18 @@ async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
     text: `OK ${keysText(prefix)} keep ${count(versions, 'version')} from now on`,
     record: { prefix, versions },
   });
-  await warnOfWildcard(run, prefix);
 }
 
-async function warnOfWildcard(run: Run, text: string): Promise<void> {
-  if (text.includes('*'))
-    await printWarning(run, `the * in ${quoted(text)} is a literal character, not a wildcard`);
+function wildcardRisk(run: Run, text: string): Risk | undefined {
+  if (!text.includes('*') || isLiteral(run)) return undefined;
+  const message = `the * in ${quoted(text)} is a literal character, not a wildcard`;
+  return { check: 'literal-wildcard', message, hint: 'if you mean it, put -- after the flags' };
+}
+
+function folderRisk(run: Run, key: string | undefined): Risk | undefined {
+  if (!key?.endsWith('/') || isLiteral(run)) return undefined;
+  const hint = 'use --prefix to purge them, or put -- before the key if you mean it';
+  return { check: 'folder-as-key', message: `this does not purge ${keysText(key)}`, hint };
 }
 
 async function list(run: Run): Promise<void> {
@@ -203,6 +206,7 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
       ? [underPrefix(prefix ?? ''), keysText(prefix ?? '')]
       : [singleKeyRange(checkKey(key)), quoted(key)];
   requireConfirmable(run, 'purging');
+  warnOrRefuse(run, wildcardRisk(run, key ?? prefix ?? ''), folderRisk(run, key));
   await confirm(
     run,
     `Erase all previous values of ${subject}, and compact the history of all keys up to the last erased value?`,
@@ -218,13 +222,6 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
         : `OK there was no earlier value of ${subject}`,
     record: { freed_bytes: freedBytes, compacted_rev: compactedRevision || undefined },
   });
-  await warnOfWildcard(run, key ?? prefix ?? '');
-  if (key?.endsWith('/'))
-    await printWarning(
-      run,
-      `the keys under ${subject} were not purged`,
-      'use --prefix to purge them',
-    );
   await printNote(
     run,
     'current values are kept; copies of previous values remain in node log and snapshot files, ' +

@@ -23,9 +23,9 @@ it('/dev/null is not accepted as a value', async () => {
   expect(context.stderr.text).toContain('missing value for key "a"');
 });
 
-it('an empty pipe is accepted as a value, with a note unless - is passed', async () => {
-  expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('stdin was empty');
-  expect((await cluster.run('set b -', { stdin: '' })).stderr).toBe('');
+it('an empty pipe is accepted as a value, with a warning unless it is allowed', async () => {
+  expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('[empty-input]');
+  expect((await cluster.run('set b - --allow-empty', { stdin: '' })).stderr).toBe('');
   expect((await cluster.run(['set', 'c=d', ''])).stderr).toBe('');
   expect((await cluster.run('set e=f', { stdin: 'g' })).stderr).toBe('');
   expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);

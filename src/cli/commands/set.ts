@@ -3,9 +3,10 @@ import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { slashVariantHint } from '../advice/slash-hint.ts';
+import { slashVariantRisk } from '../advice/slash-hint.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import {
   argument,
@@ -26,14 +27,9 @@ import {
 } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
-import {
-  formatWriteResult,
-  isJson,
-  printNote,
-  printResult,
-  printWarning,
-} from '../framework/output/output.ts';
+import { formatWriteResult, isJson, printNote, printResult } from '../framework/output/output.ts';
 import { printValue } from '../framework/output/value-output.ts';
+import { checkSafety, isLiteral } from '../framework/safety.ts';
 import type { KeyOperation } from '../framework/traits.ts';
 
 const flags = [
@@ -44,6 +40,7 @@ const flags = [
   flag('--if-absent', 'write only if the key does not exist').conflicts(['ifRev', 'ifValue']),
   ifRevFlag,
   flag('--if-value <value>', 'write only if the key has this value').conflicts('ifRev'),
+  flag('--allow-empty', 'accept an empty value from stdin or a file without a warning'),
   flag('--prev', 'print the previous value, byte for byte'),
   requestIdFlag,
   noteFlag,
@@ -92,7 +89,14 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   // Reject empty stdin if the user probably forgot the value: the key looks like `name=value`, stdin is a device such
   // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
   const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
-  if (isEmptyInput && isUnintended) throw noValueError(run, key);
+  if (isEmptyInput && isUnintended && !options.allowEmpty) throw noValueError(run, key);
+  await checkSafety(
+    run,
+    value.length === 0 ? emptyInputRisk(run, key, typed) : undefined,
+    isLiteral(run)
+      ? undefined
+      : (spellingRisk(run, key, typed) ?? (await slashVariantRisk(run, key))),
+  );
   const setOptions = {
     ttlMs: options.ttl,
     keepTtl: options.keepTtl,
@@ -105,34 +109,29 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
     client.set(key, value, { ...call, ...setOptions }),
   );
   await print(run, key, result);
-  await warnAboutSlashVariant(run, key, result);
-  if (isEmptyInput) {
-    const hint = `to set an empty value explicitly: mokv set ${shellWord(relativeKeyPath(run, key))} '', or pass - for stdin`;
-    await printNote(run, `stdin was empty; ${quoted(key)} was set to an empty value`, hint);
-  } else if (isAssignment(key) && isAssignment(typed ?? '')) {
-    await printNote(
-      run,
-      `set a single key named ${quoted(key)}`,
-      "use 'mokv batch' to set multiple keys",
-    );
-  } else if (/^\{\w+:.*\}$/.test(typed ?? '') && isInteractiveRun(run)) {
-    const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'`;
-    await printNote(
-      run,
-      `the shell may have removed double quotes from ${quoted(typed ?? '')}`,
-      hint,
-    );
-  }
 }
 
-async function warnAboutSlashVariant(
-  run: Run<typeof flags>,
-  key: string,
-  { created }: SetResult,
-): Promise<void> {
-  if (!created || !run.folder?.isTyped) return;
-  const hint = await withClient(run, (client, call) => slashVariantHint(run, client, call, key));
-  if (hint) await printWarning(run, `created a new key ${quoted(key)}`, hint);
+/** In `get KEY | FILTER | set KEY`, a failing filter looks like an empty value. */
+function emptyInputRisk(run: Run<typeof flags>, key: string, typed = '-'): Risk | undefined {
+  if (run.options.allowEmpty || !/^(-$|@)/.test(typed)) return undefined;
+  return {
+    check: 'empty-input',
+    message: `${typed === '-' ? 'stdin' : quoted(typed.slice(1))} is empty, so this sets ${quoted(key)} to an empty value`,
+    hint: 'pass --allow-empty if you mean it',
+  };
+}
+
+function spellingRisk(run: Run, key: string, typed = ''): Risk | undefined {
+  if (isAssignment(key) && isAssignment(typed)) {
+    const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
+    return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
+  }
+  if (!/^\{\w+:.*\}$/.test(typed) || !isInteractiveRun(run)) return undefined;
+  return {
+    check: 'lost-quotes',
+    message: `the shell may have removed double quotes from ${quoted(typed)}`,
+    hint: `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'; if you mean it, put -- before the value`,
+  };
 }
 
 /** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */
@@ -197,9 +196,13 @@ async function operations(words: Words, input: InputContext): Promise<KeyOperati
   const text = valuesOf(words, '--ttl').at(-1);
   const ttlMs = text === undefined ? undefined : parseOperationTtl(text);
   const [key = '', typed] = words.operands;
-  const isLiteral = words.literals !== undefined;
+  const hasLiterals = words.literals !== undefined;
   // `-` (read from stdin) is not supported, because all REPL commands share one stdin.
-  if (words.operands.length !== 2 || (typed === '-' && !isLiteral)) return [];
-  const value = await readValue(input, { argument: typed, isLiteral, isBase64: false });
+  if (words.operands.length !== 2 || (typed === '-' && !hasLiterals)) return [];
+  const value = await readValue(input, {
+    argument: typed,
+    isLiteral: hasLiterals,
+    isBase64: false,
+  });
   return [{ type: 'set', key, value, ttlMs, keepTtl: hasFlag(words, '--keep-ttl') }];
 }

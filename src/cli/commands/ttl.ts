@@ -30,6 +30,7 @@ import {
   printNote,
   printResult,
 } from '../framework/output/output.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
 import type { KeyOperation } from '../framework/traits.ts';
 import { changeSelected } from './shared/keys/change-selected.ts';
 import { RecordPrinter } from './shared/keys/record-printer.ts';
@@ -153,6 +154,10 @@ async function changeAll(
 }
 
 async function show(run: Run<typeof flags>, key: string): Promise<void> {
+  if (run.options.ifRev !== undefined) {
+    const message = '--if-rev has no effect without --set or --clear';
+    warnOrRefuse(run, { check: 'unused-flag', message, hint: 'add one of them, or omit --if-rev' });
+  }
   const [item, leases] = await withClient(run, async (client, call) => {
     const found = await client.find(key, call);
     if (found === undefined) throw await notFound(run, client, call, key);
@@ -165,9 +170,6 @@ async function show(run: Run<typeof flags>, key: string): Promise<void> {
   await printData(run, formatTtlResult(item, leases));
   if (item.leaseId !== 0) {
     await printNote(run, `the key is attached to lease ${item.leaseId}, which may be renewed`);
-  }
-  if (run.options.ifRev !== undefined) {
-    await printNote(run, '--if-rev has no effect without --set or --clear');
   }
 }
 

@@ -3,6 +3,7 @@ import type { Argument, Command, Option, OptionValueSource } from 'commander';
 import type { ZodType } from 'zod';
 import type { AddressOptions } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { OptionsOf } from './arguments/flags.ts';
@@ -78,6 +79,7 @@ export interface ParsedCommand extends Words {
   readonly usageError?: MokvError;
   /** Any other reason why the command cannot run. */
   readonly error?: unknown;
+  readonly risk?: Risk | undefined;
 }
 
 export interface CurrentFolder {

@@ -107,7 +107,10 @@ describe('errors', () => {
     ['lock a --frobnicate -- ls -h', "unknown option '--frobnicate'"],
     ['member --frobnicate -- --help', "unknown option '--frobnicate'"],
     ['get --default --tls --frobnicate', "unknown option '--frobnicate'"],
-    ['set a 1 -m --prev', '-m requires a value, but is followed by the flag --prev'],
+    [
+      'set a 1 -m --if-absent',
+      '-m takes the flag --if-absent as its value, so that flag has no effect [ignored-condition]',
+    ],
   ])('of %s', async (line, message) => {
     expect(await runCommand(line.split(' '))).toMatchObject({
       exit: 2,

@@ -1,5 +1,6 @@
 import { CommanderError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import {
   type CommandLine,
   hasRedisHostFlag,
@@ -82,7 +83,7 @@ async function parseArguments(
   const misuse = findMisusedFlag(words);
   if (misuse !== undefined) return { ...parsed, usageError: new MokvError('USAGE', misuse) };
   if (!(error instanceof CommanderError))
-    return { ...parsed, error: error ?? findSwallowedFlag(command, words, rest) };
+    return { ...parsed, error, risk: findSwallowedFlag(command, words, rest, traits) };
   if (error.exitCode === 0) return { ...parsed, isHelp: true };
   const hint = error.code === 'commander.excessArguments' ? traits.excessHint?.(words) : undefined;
   return { ...parsed, usageError: toUsageError(error, path, hint) };
@@ -134,23 +135,30 @@ function findMisusedFlag(words: Words): string | undefined {
 /** Flags that take free text. If the value is the name of another flag, the user most likely omitted the real value. */
 const textFlags: readonly unknown[] = ['--note', '--prefix', '--request-id', '--read', '--write'];
 
+/** Without one of these, a command would change data that the user told it to leave. */
+const conditionFlags = ['--dry-run', '--if-absent', '--if-rev', '--if-value'];
+
 /** Catches a missing flag value: if $NOTE is empty in `-m $NOTE --dry-run`, commander uses `--dry-run` as the note. */
 function findSwallowedFlag(
   { options }: DeclaredCommand,
   { flags }: Words,
   typed: readonly string[],
-): MokvError | undefined {
+  { changesData }: Traits,
+): Risk | undefined {
   for (const { option, value = '' } of flags) {
-    const [next] = value.split('=');
+    const [next = ''] = value.split('=');
     if (!textFlags.includes(option.long) || !options.some(({ long }) => long === next)) continue;
     // Commander does not report whether the value was a separate word.
     const word = typed.find(
       (one, at) => [option.short, option.long].includes(one) && typed[at + 1] === value,
     );
     if (word === undefined) continue;
-    return new MokvError('USAGE', `${word} requires a value, but is followed by the flag ${next}`, {
+    const isCondition = changesData && conditionFlags.includes(next);
+    return {
+      check: isCondition ? 'ignored-condition' : 'flag-as-value',
+      message: `${word} takes the flag ${next} as its value, so that flag has no effect`,
       hint: `to pass ${next} as the value, use ${option.long}=${next}`,
-    });
+    };
   }
   return undefined;
 }

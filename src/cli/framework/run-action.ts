@@ -1,9 +1,11 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
 import {
   type CommandContext,
+  type LocalRun,
   type OutputOptions,
   type ParsedCommand,
   withOptions,
@@ -11,6 +13,7 @@ import {
 import { type Environment, isStrict, type VariableKey, variableNames } from './environment.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 import { formatStderrMessage, isJson, outputFormats, writeRaw } from './output/output.ts';
+import { checkSafety } from './safety.ts';
 
 /** Runs the action of a command line, or prints the help that it asks for. */
 export async function runAction(context: CommandContext, parsed: ParsedCommand): Promise<void> {
@@ -18,13 +21,11 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   if (parsed.isHelp) return writeRaw(context.stdout, command?.helpInformation() ?? '');
   if (parsed.error || command === undefined || declaration === undefined) throw parsed.error;
   applyEnvironment(command, context.environment);
-  const timeoutSource = command.getOptionValueSource('timeout');
-  const options = { ...command.opts<OutputOptions & { strict?: true }>(), timeoutSource };
-  // The REPL and the dashboard pass their environment on to the commands that they run.
-  const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
-  // Reject an invalid value now, and not on the day that a check fails.
-  isStrict(environment);
-  const run = Object.assign(withOptions(context, options), { parsed, environment });
+  const run = createRun(context, parsed);
+  const { options } = run;
+  // Reject an invalid MOKV_STRICT now, and not on the day that a check fails.
+  isStrict(run.environment);
+  await checkSafety(run, parsed.risk, ...Object.values(options).map(riskOf));
   const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
   if (declaration.connection === 'none') return act();
   const expiry = context.clients?.expiry ?? new ExpiryWarnings();
@@ -33,6 +34,21 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   const warn = (message: string, hint: string): void =>
     void run.stderr.write(formatStderrMessage(message, hint, run.environment.program));
   return expiry.during({ isJson: isJson(options.output), warn }, act);
+}
+
+/** Adds a command line's options to the context. */
+export function createRun(context: CommandContext, parsed: ParsedCommand): LocalRun {
+  const { command } = parsed;
+  const timeoutSource = command?.getOptionValueSource('timeout');
+  const options = { ...command?.opts<OutputOptions & { strict?: true }>(), timeoutSource };
+  // The REPL and the dashboard pass their environment on to the commands that they run.
+  const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
+  return Object.assign(withOptions(context, options), { parsed, environment });
+}
+
+/** A flag's parser cannot ask or warn, so it returns its risk with the value. */
+function riskOf(value: unknown): Risk | undefined {
+  return (value as { readonly risk?: Risk } | undefined)?.risk;
 }
 
 /** Fills in omitted flags from the environment and resolves the output format. */

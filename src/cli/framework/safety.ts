@@ -1,6 +1,6 @@
 import { describeRisk, type Risk, refusal, safetyChecks } from '../../shared/safety-checks.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
-import type { LocalRun } from './command-context.ts';
+import type { CommandContext, LocalRun } from './command-context.ts';
 import { isStrict } from './environment.ts';
 import { formatStderrMessage } from './output/output.ts';
 
@@ -18,7 +18,7 @@ export async function checkSafety(
   if (risks.some(Boolean) && canAsk(run)) await confirm(run, 'Continue?');
 }
 
-/** Like `checkSafety`, for a command that asks its own question next, changes nothing, or runs unattended. */
+/** Like `checkSafety`, for a command that asks its own question next, or runs unattended. */
 export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefined)[]): void {
   const found = risks.filter((risk) => risk !== undefined);
   const refused =
@@ -31,12 +31,19 @@ export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefin
   }
 }
 
+/** After `--`, the user means the words as typed, which silences the checks of what they look like. */
+export function isLiteral({ parsed }: CommandContext): boolean {
+  return parsed?.literals !== undefined;
+}
+
 function stakeOf(check: Risk['check']): string {
   return safetyChecks[check];
 }
 
 /** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
-function canAsk({ stdin, stderr, ask, options }: CheckedRun): boolean {
+function canAsk(run: CheckedRun): boolean {
+  const { options, parsed } = run;
   if (options.yes || options.input === false || options.dryRun) return false;
-  return stdin.isTTY === true && (stderr.isTTY === true || ask !== undefined);
+  if (parsed && !parsed.traits.changesData) return false;
+  return run.stdin.isTTY === true && (run.stderr.isTTY === true || run.ask !== undefined);
 }

@@ -19,7 +19,7 @@ import type { Session } from '../session/session.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
 import { runCommand } from './run-command.ts';
 import { runScript, type ScriptText } from './run-script.ts';
-import { rejectShellSyntax } from './shell-syntax.ts';
+import { checkShellSyntax } from './shell-syntax.ts';
 
 const limits = {
   /** Commands that take at least this long have their duration printed. */
@@ -46,7 +46,7 @@ export async function runInteractiveLine(
     );
   }
   try {
-    await rejectShellSyntax(session.options.context, maskedWordsOf(commands), 'typed');
+    await checkShellSyntax(session.context, maskedWordsOf(commands), 'typed');
   } catch (error) {
     return fail(session, error);
   }
@@ -86,7 +86,7 @@ export async function runScriptText(
 ): Promise<number> {
   return runScript(chunks, {
     run: (commands, masked) =>
-      rejectShellSyntax(session.options.context, masked, 'script').then(
+      checkShellSyntax(session.context, masked, 'script').then(
         () => runInSequence(session, commands, session.signal),
         (error: unknown) => {
           session.recordSkipped(commands);

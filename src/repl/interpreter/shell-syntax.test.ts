@@ -4,48 +4,58 @@ import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { PastedText } from '../../terminal/paste.ts';
 import { joinCommands, maskedWordsOf, splitText } from '../../terminal/shell-words.ts';
 import { History } from '../editor/history.ts';
-import { rejectShellSyntax } from './shell-syntax.ts';
+import { checkShellSyntax } from './shell-syntax.ts';
 
+/** Returns the check that refuses the line in strict mode, when it is typed and in a script. */
 function verdicts(line: string): Promise<string[]> {
   const commands = maskedWordsOf(splitText(line).commands);
+  const context = commandContext([], { environment: { strict: 'true' } });
   return Promise.all(
     (['typed', 'script'] as const).map((source) =>
-      rejectShellSyntax(commandContext(), commands, source).then(
+      checkShellSyntax(context, commands, source).then(
         () => 'ok',
-        (error) => error.code,
+        (error) => error.metadata.check,
       ),
     ),
   );
 }
 
-const operators = ['&&', '||', '&', '|', '>', '>>', '<', '2>&1', '&>', '>out', '$(x)', '`x`'];
+const standalone = ['&&', '||', '&', '|', '>', '>>', '<', '&>', '2>'];
+const attached = ['2>&1', '>out', '$(x)', '`x`'];
+const operators = [...standalone, ...attached];
 
 it.each([
-  ...operators.map((operator) => `delete a ${operator} b`),
-  'delete a&&get b',
-  'delete a& get b',
-  "delete 'a'&& get b",
-  'delete a|grep b',
-  'delete a &',
-  'delete a>out',
-  'delete a -m why&& get b',
-  'delete | cat',
-  'delete -qy a && get b',
-  'delete -- a > b',
-  'delete -y --prefix $(x)',
-  '2 mokv -q DEL a && get b',
-  'MSET a 1 > out',
-  'kv put >out',
-  'rename a >out',
-  'incr n>/dev/null',
-  'set $(cat f)',
-  'set a 1 && set b 2',
-  'exists a && delete b',
-  'user add >out',
-])('rejects %s, also when pasted', async (line) => {
+  ...[
+    ...standalone.map((operator) => `delete a ${operator} b`),
+    'delete a&&get b',
+    'delete a& get b',
+    "delete 'a'&& get b",
+    'delete a -m why&& get b',
+    'delete | cat',
+    'delete -qy a && get b',
+    'delete -- a > b',
+    '2 mokv -q DEL a && get b',
+  ].map((line) => [line, 'shell-operator']),
+  ...[
+    ...attached.map((operator) => `delete a ${operator} b`),
+    'delete job& other',
+    'delete a|grep b',
+    'delete a &',
+    'delete a>out',
+    'delete -y --prefix $(x)',
+    'MSET a 1 > out',
+    'kv put >out',
+    'rename a >out',
+    'incr n>/dev/null',
+    'set $(cat f)',
+    'set a 1 && set b 2',
+    'exists a && delete b',
+    'user add >out',
+  ].map((line) => [line, 'shell-syntax']),
+])('reports %s as %s, also when pasted', async (line, check) => {
   const pasted = new PastedText();
   const shown = pasted.expand(pasted.add(`get x\n${line}`));
-  for (const text of [line, shown]) expect(await verdicts(text), text).toEqual(['USAGE', 'USAGE']);
+  for (const text of [line, shown]) expect(await verdicts(text), text).toEqual([check, check]);
 });
 
 it.each([
@@ -62,7 +72,7 @@ it.each([
   'set a->b 1',
   'get &&',
 ])('accepts %s only in a script', async (line) => {
-  expect(await verdicts(line)).toEqual(['USAGE', 'ok']);
+  expect(await verdicts(line)).toEqual(['shell-syntax', 'ok']);
 });
 
 it.each([
@@ -87,9 +97,22 @@ it('does not quote operators in the history', async () => {
 describe('a script', () => {
   const node = nodeForEachTest();
 
+  it('accepts keys that look like shell syntax, with a warning, as 0.3 did', async () => {
+    const stdin = 'set job& 1\nset job| 2\nset other 3\ndelete job| other -q\n';
+    const { exit, stderr } = await node.run('repl', { stdin });
+    expect([exit, stderr.match(/\[shell-syntax\]/g)?.length]).toEqual([0, 3]);
+    expect((await node.run('list --values')).stdout).toBe('job&\t1\n');
+  });
+
+  it('accepts them in strict mode only if they are quoted', async () => {
+    const stdin = "set job& 1\nset job| 2 --strict\nset 'task&' 3\n";
+    expect((await node.run('repl --strict --continue', { stdin })).exit).toBe(2);
+    expect((await node.run('list --values')).stdout).toBe('task&\t3\n');
+  });
+
   it('runs neither a rejected line nor its transaction', async () => {
     const stdin =
-      'set op &&\nset > out\nset a 1; delete x && get op\nmulti\nset b 1\ndel x > op\nexec\n';
+      'set op &&\nset a 1 > out\nset a 1; delete x && get op\nmulti\nset b 1\ndel x > op\nexec\n';
     expect((await node.run('repl --continue', { stdin })).exit).toBe(2);
     expect((await node.run('list --values')).stdout).toBe('op\t&&\n');
   });

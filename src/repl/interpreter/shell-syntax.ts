@@ -3,9 +3,16 @@ import { withLowerCaseNames } from '../../cli/advice/other-tools/lowercase-names
 import { translate } from '../../cli/advice/other-tools/translate.ts';
 import { splitCommandLine, withFlags } from '../../cli/framework/arguments/command-name.ts';
 import { valuesOf } from '../../cli/framework/arguments/split-words.ts';
-import type { CommandContext, ParsedCommand } from '../../cli/framework/command-context.ts';
+import {
+  type CommandContext,
+  findCommand,
+  type ParsedCommand,
+} from '../../cli/framework/command-context.ts';
 import { parseCommand } from '../../cli/framework/parse-command.ts';
+import { createRun } from '../../cli/framework/run-action.ts';
+import { checkSafety } from '../../cli/framework/safety.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts';
 
@@ -16,10 +23,10 @@ import { hasShellCharacter, withoutRepeat } from '../../terminal/shell-words.ts'
 type Source = 'typed' | 'script';
 
 /**
- * Throws USAGE if a command would treat POSIX shell syntax as arguments, as in `delete a && get b`. Expects the output
+ * Checks whether a command would treat POSIX shell syntax as arguments, as in `delete a && get b`. Expects the output
  * of `maskedWordsOf`.
  */
-export async function rejectShellSyntax(
+export async function checkShellSyntax(
   context: CommandContext,
   commands: readonly (readonly string[])[],
   source: Source,
@@ -30,16 +37,12 @@ export async function rejectShellSyntax(
       rest,
       leading,
     } = splitCommandLine(await withLowerCaseNames(context, withoutRepeat(command)));
-    for (const words of nativeCommands([name, ...withFlags(rest, leading)])) {
-      const word = await findSyntax(context, words, source);
-      if (word === undefined) continue;
-      throw new MokvError(
-        'USAGE',
-        `unsupported shell syntax ${quoted(word)}; the line was not run`,
-        {
-          hint: `${alternativeTo(word)}; quote it if it is literal text`,
-        },
-      );
+    for (const argv of nativeCommands([name, ...withFlags(rest, leading)])) {
+      const parsed = await parseCommand({ ...context, argv });
+      const risk = findRisk(context, parsed, source);
+      // An invalid command fails anyway, and the syntax is the likely cause.
+      if (risk && parsed.usageError) throw refusal(risk);
+      await checkSafety(createRun(context, parsed), risk);
     }
   }
 }
@@ -56,14 +59,44 @@ function nativeCommands(words: readonly string[]): readonly (readonly string[])[
   }
 }
 
-async function findSyntax(
+function findRisk(
   context: CommandContext,
-  words: readonly string[],
+  parsed: ParsedCommand,
   source: Source,
-): Promise<string | undefined> {
-  const parsed = await parseCommand({ ...context, argv: words });
-  const { names, values, isVariadic } = classifyArguments(parsed);
-  const isWrite = parsed.traits.changesData;
+): Risk | undefined {
+  const classified = classifyArguments(parsed);
+  const operator = findOperator(context, parsed, classified);
+  const word = operator ?? findSyntax(parsed, classified, source);
+  if (word === undefined) return undefined;
+  const hint = `${alternativeTo(word)}; quote it if it is literal text`;
+  const message = `${quoted(word)} looks like shell syntax, but the REPL treats it`;
+  return operator === undefined
+    ? { check: 'shell-syntax', message: `${message} as text`, hint }
+    : { check: 'shell-operator', message: `${message} and the next words as arguments`, hint };
+}
+
+/**
+ * Finds an operator after which a write such as `delete` would take other words as its own keys. The operator stands
+ * alone or precedes a command, so it is not the end of a key such as `job&`.
+ */
+function findOperator(
+  context: CommandContext,
+  { traits, words }: ParsedCommand,
+  { isVariadic, names }: ClassifiedArguments,
+): string | undefined {
+  if (!traits.changesData || !isVariadic || names.length < 2) return undefined;
+  return words.slice(0, -1).find((word, at) => {
+    const next = /[&|]$/.test(word) ? words[at + 1] : word.split(/&&|\|\|/)[1];
+    return /^\d?[&|<>]+$/.test(word) || findCommand(context, next?.toLowerCase() ?? '');
+  });
+}
+
+function findSyntax(
+  { traits, words }: ParsedCommand,
+  { names, values, isVariadic }: ClassifiedArguments,
+  source: Source,
+): string | undefined {
+  const isWrite = traits.changesData;
   const joining = isVariadic ? findCommandSeparator(names) : undefined;
   if (source === 'typed') {
     const embedded = isWrite ? names.find((name) => /[|<>]/.test(name)) : undefined;

@@ -97,9 +97,17 @@ it.each([
 });
 
 it.each([
-  ['2025-10-26 02:30', /twice.*'2025-10-26 02:30:00 .02:00' or '2025-10-26 02:30:00 .01:00'/],
-  ['2:30', /occurred twice/],
-  ['2025-03-30 02:30', /skipped.*'2025-03-30 02:30:00 .01:00'/],
+  ['2025-10-26 02:30', '2025-10-26T00:30Z', /twice.*02:30:00 .02:00' or '.*02:30:00 .01:00'/],
+  ['2:30', '2025-10-26T00:30Z', /occurred twice/],
+  ['2025-03-30 02:30', '2025-03-30T01:30Z', /skipped.*'2025-03-30 02:30:00 .01:00'/],
+])('reads %s in Berlin as %s, like 0.3, and reports the risk', (text, utc, report) => {
+  vi.stubEnv('TZ', 'Europe/Berlin');
+  const time = tryParsePastTime(text, Date.parse('2025-10-26T12:00Z'));
+  expect(time).toMatchObject({ timeMs: Date.parse(utc), risk: { check: 'ambiguous-time' } });
+  expect(JSON.stringify(time)).toMatch(report);
+});
+
+it.each([
   ['2025-01-05 12:00 IST', /IST is ambiguous.*05:30'/],
   ['12:00 XYZ', /Unknown time zone XYZ/],
 ])('rejects %s in Berlin with the fix', (text, problem) => {

@@ -1,10 +1,14 @@
+import type { Risk } from '../safety-checks.ts';
 import { durationToMs } from '../text/quantity.ts';
 import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } from './time-zones.ts';
 
 /** An absolute time in Unix milliseconds, or a duration before the cluster's current time. */
 export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
-/** A well-formed but ambiguous time. */
+/** Has a risk if daylight saving time repeats or skips the time, which is then read with the earlier UTC offset. */
+export type UncertainTime = PastTime & { readonly risk?: Risk };
+
+/** A well-formed time whose zone is unknown or ambiguous. */
 interface AmbiguousTime {
   /** A sentence with the cause and the fix. */
   readonly problem: string;
@@ -24,7 +28,7 @@ const forms = buildForms();
 export function tryParsePastTime(
   text: string,
   nowMs: number,
-): PastTime | AmbiguousTime | undefined {
+): UncertainTime | AmbiguousTime | undefined {
   const words = text.trim().replaceAll(/\s+/g, ' ');
   const agoMs = Math.round(durationToMs(words.replace(/ ago$/, '')));
   if (Number.isSafeInteger(agoMs)) return { agoMs };
@@ -117,22 +121,17 @@ function inZone(zone: string, wallClockMs: number): PastTime | AmbiguousTime {
   };
 }
 
-function inLocalZone(
-  { hour }: Fields,
-  wallClockMs: number,
-  nowMs: number,
-): PastTime | AmbiguousTime {
+function inLocalZone({ hour }: Fields, wallClockMs: number, nowMs: number): UncertainTime {
   const offsets = localOffsetsOf(wallClockMs);
   const [beforeMs = 0, afterMs] = offsets;
-  // A DST change can make a local time occur twice. Use the first occurrence if the user gave only a date, or if the
-  // second occurrence is still in the future.
-  if (afterMs === undefined || hour === undefined || wallClockMs - afterMs > nowMs) {
-    return { timeMs: wallClockMs - beforeMs };
-  }
+  const timeMs = wallClockMs - beforeMs;
+  // A day has one beginning, and a second occurrence in the future cannot be meant.
+  if (afterMs === undefined || hour === undefined || wallClockMs - afterMs > nowMs)
+    return { timeMs };
   const what = afterMs < beforeMs ? 'occurred twice' : 'was skipped';
-  return {
-    problem: `This local time ${what} because of daylight saving time: use ${formatChoices(wallClockMs, offsets)}.`,
-  };
+  const message = `the local time ${what} because of daylight saving time, and is read as ${formatUtcOffset(beforeMs)}`;
+  const hint = `use ${formatChoices(wallClockMs, offsets)}`;
+  return { timeMs, risk: { check: 'ambiguous-time', message, hint } };
 }
 
 /** Returns the local UTC offset, or both offsets if a DST transition repeats or skips the time. */

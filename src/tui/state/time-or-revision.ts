@@ -25,7 +25,7 @@ export const ttlHint = '30s, 10m, 1h, 30d, or never';
 export function parseTimeOrRevision(text: string, nowMs: number): TimeOrRevision | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };
   const time = tryParsePastTime(text, nowMs);
-  if (time === undefined || 'problem' in time) return undefined;
+  if (time === undefined || 'problem' in time || time.risk) return undefined;
   const ms = 'agoMs' in time ? time.agoMs : nowMs - time.timeMs;
   return ms >= 0 ? { type: 'ago', ms } : undefined;
 }

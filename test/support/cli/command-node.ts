@@ -90,6 +90,7 @@ export function runAgainst(
     cert,
     key,
     noColor: '1',
+    ...options?.environment,
   };
   return runCommand(typeof line === 'string' ? line.split(' ') : line, {
     ...options,

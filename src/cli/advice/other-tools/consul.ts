@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { refusal } from '../../../shared/safety-checks.ts';
 import {
   command,
   deleteAllUnder,
@@ -75,7 +76,8 @@ function translateCas(flags: Flags): readonly string[] {
   const index = flags.get('-modify-index') ?? '0';
   if (!flags.has('-cas')) {
     if (index === '0') return [];
-    throw new MokvError('USAGE', '-modify-index is not checked without -cas', { hint: 'add -cas' });
+    const message = '-modify-index is not checked without -cas';
+    throw refusal({ check: 'ignored-condition', message, hint: 'add -cas' });
   }
   return index === '0' ? ['--if-absent'] : ['--if-rev', index];
 }

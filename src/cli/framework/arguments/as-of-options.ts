@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
-import { type PastTime, tryParsePastTime } from '../../../shared/time/past-time.ts';
+import { tryParsePastTime, type UncertainTime } from '../../../shared/time/past-time.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 const timeExamples = "10m, 14:30 or '2026-01-31 14:30'";
@@ -23,24 +23,24 @@ export function parseRevisionOrTime(text: string): RevisionOrTime {
 export function parsePeriodStart(text: string): RevisionOrTime {
   if (/^\d+$/.test(text)) return parseWholeNumber(text);
   const time = parseExactTime(text, 'a revision or a time');
-  return 'agoMs' in time ? time : { timeMs: Math.max(time.timeMs - 1, 0) };
+  return 'agoMs' in time ? time : { ...time, timeMs: Math.max(time.timeMs - 1, 0) };
 }
 
 /** Parses the start of a period to Unix milliseconds, using the local clock. */
-export function parseSince(text: string): number {
+export function parseSince(text: string): { readonly timeMs: number } {
   const time = parseExactTime(text, 'a time');
-  return 'agoMs' in time ? Date.now() - time.agoMs : time.timeMs;
+  return 'agoMs' in time ? { timeMs: Date.now() - time.agoMs } : time;
 }
 
-function parseTime(text: string, what: string): PastTime {
+function parseTime(text: string, what: string): UncertainTime {
   const time = parseExactTime(text, what);
   if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
   // Round up to the end of the second. `mokv history` prints timestamps without milliseconds, so a timestamp copied
   // from its output would otherwise fall just before the change that it refers to.
-  return { timeMs: Math.min(time.timeMs + 999, Date.now()) };
+  return { ...time, timeMs: Math.min(time.timeMs + 999, Date.now()) };
 }
 
-function parseExactTime(text: string, what: string): PastTime {
+function parseExactTime(text: string, what: string): UncertainTime {
   const nowMs = Date.now();
   const time = tryParsePastTime(text, nowMs);
   if (time === undefined)

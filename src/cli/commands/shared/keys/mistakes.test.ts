@@ -14,7 +14,7 @@ it('rejects a line whose condition would be dropped', async () => {
     'delete a --note --dry-run',
     'import /dev/null --prefix --dry-run',
     'kv put -modify-index=9 a 2',
-    'user add ann --read --observe',
+    'user add ann --strict --read --observe',
   ])
     expect((await node.run(['repl', '-c', line])).exit, line).toBe(2);
   expect((await node.run('set a 2 --if-value 1 --note=--if-absent')).exit).toBe(0);

@@ -1,0 +1,110 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
+
+const node = nodeForEachTest();
+const terminal = (typed: string) => ({ typed, isStderrTty: true });
+const keys = async () => (await node.run('list')).stdout;
+
+describe('a call that may have been meant', () => {
+  const line = 'set a=1 b=2';
+  const warning = /^mokv: this sets a single key named "a=1" \[assignment\]\nhint: .*\n/;
+
+  it('runs in a script, with a warning', async () => {
+    const { exit, stdout, stderr } = await node.run(line);
+    expect([exit, await keys()]).toEqual([0, 'a=1\n']);
+    expect(stdout).toMatch(/^OK rev \d+\n$/);
+    expect(stderr).toMatch(warning);
+  });
+
+  it.each([
+    ['y\n', 0, 'a=1\n'],
+    ['\n', 9, ''],
+  ])('asks at a terminal, even with -q, where %j exits with %i', async (typed, code, stored) => {
+    const { exit, stderr } = await node.run(`${line} -q`, terminal(typed));
+    expect([exit, await keys()]).toEqual([code, stored]);
+    expect(stderr).toMatch(warning);
+    expect(stderr).toContain('Continue? [y/N] ');
+  });
+
+  it('does not ask on a redirected stderr', async () => {
+    expect((await node.run(line, { typed: 'n\n' })).exit).toBe(0);
+  });
+
+  it.each(['-y', '--no-input', '--dry-run'])('does not ask with %s', async (flag) => {
+    const { exit, stderr } = await node.run(`delete a -m --json ${flag}`, terminal('n\n'));
+    expect(exit).toBe(0);
+    expect(stderr).toContain('[flag-as-value]');
+  });
+
+  it('does not ask before a read', async () => {
+    const { exit, stderr } = await node.run('ttl a --if-rev 1', terminal('n\n'));
+    expect(exit).toBe(3);
+    expect(stderr).toContain('[unused-flag]');
+  });
+
+  it.each([
+    [`${line} --strict`, undefined],
+    [`--strict ${line}`, undefined],
+    [`${line} --strict`, 'false'],
+    [line, 'true'],
+    [line, '1'],
+  ])('is refused by "%s" with MOKV_STRICT=%s, even at a terminal', async (words, strict) => {
+    const { exit, stderr } = await node.run(words, { ...terminal('y\n'), environment: { strict } });
+    expect([exit, await keys()]).toEqual([2, '']);
+    expect(stderr).toMatch(warning);
+  });
+
+  it('has its code in a JSON error', async () => {
+    const { stderr } = await node.run(`${line} --strict -j`);
+    expect(JSON.parse(stderr).error).toMatchObject({ code: 'USAGE', check: 'assignment' });
+  });
+
+  it('is hidden by -q, and silenced by stating the intent', async () => {
+    expect(await node.run(`${line} -q`)).toEqual({ exit: 0, stdout: '', stderr: '' });
+    expect(await node.run('set --strict -- a=1 b=2')).toMatchObject({ exit: 0, stderr: '' });
+  });
+});
+
+describe.each(['set -q config', 'set -q config -', 'set -q config @/dev/null'])(
+  'an empty value in "%s"',
+  (line) => {
+    const erase = async (flags: string) => {
+      await node.run('set config 1');
+      const { exit, stderr } = await node.run(`${line}${flags}`);
+      return [exit, stderr.includes('[empty-input]'), (await node.run('get config')).stdout];
+    };
+
+    it('is stored with a warning despite -q', async () => {
+      expect(await erase('')).toEqual([0, true, '']);
+    });
+
+    it('is refused in strict mode, unless it is allowed', async () => {
+      expect(await erase(' --strict')).toEqual([2, true, '1']);
+      expect(await erase(' --strict --allow-empty')).toEqual([0, false, '']);
+    });
+  },
+);
+
+it('refuses a wrong result in a script and at a terminal', async () => {
+  await node.run('set a 1');
+  for (const place of [{}, terminal('y\n')]) {
+    const { exit, stderr } = await node.run('delete a -y -m --dry-run', place);
+    expect([exit, await keys()]).toEqual([2, 'a\n']);
+    expect(stderr).toContain('[ignored-condition]');
+  }
+});
+
+it.each(['get a --at', 'history a --since', 'revert a --to', 'events --since'])(
+  '"%s" checks for a time that daylight saving time repeats',
+  async (words) => {
+    vi.stubEnv('TZ', 'Europe/Berlin');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { exit, stderr } = await node.run(`${words} 2025-10-26T02:30 --strict`);
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('[ambiguous-time]')]);
+  },
+);
+
+it('rejects an invalid MOKV_STRICT even if no check fails', async () => {
+  const { exit, stderr } = await node.run('set a 1', { environment: { strict: 'on' } });
+  expect([exit, stderr]).toEqual([2, 'mokv: MOKV_STRICT: expected true or false, got "on"\n']);
+});
