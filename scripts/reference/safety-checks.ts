@@ -1,11 +1,13 @@
 import { type SafetyCheck, safetyChecks } from '../../src/shared/safety-checks.ts';
 import { code, table } from './markdown.ts';
 
+const listFlags = '`--merge-lists` or `--replace-lists`';
+
 /** What each check detects, and how to state the intent, which silences it. */
 const descriptions: Record<SafetyCheck, readonly [detects: string, intent: string]> = {
   // Keys
   'empty-input': [
-    '`set` reads an empty value from stdin or a file',
+    '`set` reads an empty value from stdin or a file; `apply` prunes with an empty file, or clears a key that has no value in the file',
     "`--allow-empty`, or the value `''`",
   ],
   'flag-as-value': [
@@ -43,6 +45,25 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
 
   // Trees
+  'wrong-list-item': [
+    '`apply` gives a [list item](../using/trees.md#lists) the fields of another item',
+    listFlags,
+  ],
+  'inherited-fields': ['A list item keeps stored fields, but may be another item', listFlags],
+  'list-leftovers': ['`apply` leaves items of a longer list in the store', listFlags],
+  'sibling-tree': [
+    '`apply --prefix shop --prune` deletes a [sibling tree](../using/trees.md#sibling-trees) such as `shop-eu/`',
+    '`--include-siblings`',
+  ],
+  'ambiguous-prefix': [
+    '`apply --prune` or `revert` may reach another tree, because the prefix has no trailing separator',
+    '`--include-siblings`',
+  ],
+  'partial-export': [
+    '`apply --prune` reads an etcd export that `--limit` truncated',
+    'Remove its `more` field',
+  ],
+  'partial-rename': ['`revert` deletes renamed keys without restoring the originals', '`--force`'],
 
   // Files
 

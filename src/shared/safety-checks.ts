@@ -24,6 +24,13 @@ export const safetyChecks = {
   'shell-operator': 'wrong-result',
 
   // Trees
+  'wrong-list-item': 'wrong-result',
+  'inherited-fields': 'data-loss',
+  'list-leftovers': 'mistake',
+  'sibling-tree': 'wrong-result',
+  'ambiguous-prefix': 'data-loss',
+  'partial-export': 'data-loss',
+  'partial-rename': 'data-loss',
 
   // Files
 

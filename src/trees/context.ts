@@ -5,9 +5,9 @@ import { formatKeyCount } from '../shared/keys/key-samples.ts';
 
 export interface Reporter {
   /** Reports a detail that the user may choose to hide. */
-  note(message: string, hint?: string): Promise<void>;
+  note(message: string): Promise<void>;
   /** Reports that a result may be incomplete or wrong, which must never be hidden. */
-  warn(message: string, hint?: string): void;
+  warn(message: string): void;
   /** Called before `total` keys are written. */
   progress(total: number): { add(keys: number): void; end(): void };
 }
@@ -24,10 +24,9 @@ export async function noteKeys(
   reporter: Reporter,
   items: readonly Item[],
   what: string,
-  hint?: string,
 ): Promise<void> {
   const keys = items.map(({ key }) => key);
-  if (keys.length > 0) await reporter.note(`${formatKeyCount(keys)} ${what}`, hint);
+  if (keys.length > 0) await reporter.note(`${formatKeyCount(keys)} ${what}`);
 }
 
 export function reportIfRestricted(

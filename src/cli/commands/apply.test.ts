@@ -100,7 +100,7 @@ it('warns about empty input, e.g. from a failed program', async () => {
 it('clears a value that the file leaves blank, with a warning', async () => {
   cluster.setKeys({ proxy: 'old' });
   expect((await cluster.run('apply -', { stdin: 'proxy:\n' })).stderr).toContain(
-    '("proxy") will be cleared',
+    'this clears 1 key ("proxy")',
   );
   expect(cluster.store.items.get('proxy')?.value).toBe('');
 });
@@ -115,11 +115,33 @@ it('neither clears nor prunes keys that are null in the file', async () => {
   });
 });
 
-it('does not prune against a truncated etcd export', async () => {
+it.each([
+  ['partial-export', '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}'],
+  ['empty-input', ''],
+])('prunes despite %s, but warns, and refuses in strict mode', async (check, stdin) => {
   cluster.setKeys({ 'p/z': '1' });
-  const stdin = '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}';
-  expect((await cluster.run('apply - --prefix p/ --prune -y', { stdin })).exit).toBe(2);
+  const [line, stderr] = ['apply - --prefix p/ --prune -yq', expect.stringContaining(`[${check}]`)];
+  expect(await cluster.run(`${line} --strict`, { stdin })).toMatchObject({ exit: 2, stderr });
   expect([...cluster.store.items.keys()]).toEqual(['p/z']);
+  expect(await cluster.run(line, { stdin })).toMatchObject({ exit: 0, stderr });
+  expect(cluster.store.items.has('p/z')).toBe(false);
+});
+
+it.each(['', 'z:'])('accepts %j with --allow-empty', async (stdin) => {
+  cluster.setKeys({ 'p/z': '1' });
+  const line = 'apply - --prefix p/ --prune -yq --strict --allow-empty';
+  expect(await cluster.run(line, { stdin })).toMatchObject({ exit: 0, stderr: '' });
+});
+
+it.each(['', ' --prune'])('asks once about all risks of apply%s', async (flag) => {
+  cluster.setKeys({ 'p/z': '1', 'p/l/0': '1', 'p/l/1': '1' });
+  await writeFile(join(directory, 'a'), 'z:\nl: [1]');
+  const line = `apply ${directory}/a --prefix p/${flag}`;
+  const { exit, stderr } = await cluster.run(line, { typed: 'n\n', isStderrTty: true });
+  expect([exit, cluster.store.items.get('p/z')?.value]).toEqual([9, '1']);
+  expect(stderr).toContain('[empty-input]');
+  const accepted = await cluster.run(line, { typed: 'y\n', isStderrTty: true });
+  expect([accepted.exit, accepted.stderr.match(/y\/N/g)?.length]).toEqual([0, 1]);
 });
 
 it('warns when an update removes a TTL', async () => {

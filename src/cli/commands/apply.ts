@@ -34,7 +34,6 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   checkPrune(options);
   if (options.prune && !options.dryRun) requireConfirmable(run, '--prune');
   const plan = await planPath(run, path);
-  if (plan.blockingError) throw plan.blockingError;
   for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
   // --prune always requires confirmation. --replace-lists prompts only on a terminal: it deletes only items of lists
   // that the file defines, so scripts don't need --yes.

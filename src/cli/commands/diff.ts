@@ -1,12 +1,15 @@
 import { MokvError } from '../../shared/errors.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
+import { describeRisk, safetyChecks } from '../../shared/safety-checks.ts';
 import type { PlannedChange } from '../../trees/plan/plan.ts';
 import { compareTrees, readSource } from '../../trees/plan/plan-copy.ts';
 import type { FilePlan } from '../../trees/plan/plan-file.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
+import { isStrict } from '../framework/environment.ts';
 import { ReportedExit } from '../framework/exit-codes.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
 import { countChanges, formatSummary, printPlan } from './shared/trees/plan-output.ts';
 import { planFlags, planHelp, planPath } from './shared/trees/plan-path.ts';
 import { withTreeContext } from './shared/trees/tree-context.ts';
@@ -64,8 +67,12 @@ async function diff(
   await printPlan(run, plan, true);
   const record = { changes: plan.changes.map(toRecord), ...countChanges(plan) };
   await printResult(run, { text: formatSummary(plan, 'planned'), record });
-  if (plan.blockingError)
-    await printWarning(run, plan.blockingError.message, plan.blockingError.hint);
+  for (const risk of plan.risks ?? []) {
+    // Only applying the plan would give a wrong result, so diff still exits with 4.
+    if (safetyChecks[risk.check] !== 'wrong-result' || isStrict(run.environment))
+      warnOrRefuse(run, risk);
+    else await printWarning(run, describeRisk(risk), risk.hint);
+  }
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 

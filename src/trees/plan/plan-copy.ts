@@ -4,12 +4,12 @@ import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { noteKeys, type Reporter, reportIfRestricted, type TreeContext } from '../context.ts';
+import { noteKeys, reportIfRestricted, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
+import { checkLists } from './list-checks.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import { expiredKeyError } from './move-key.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning, type Values } from './plan.ts';
-import { mixedItemsError } from './stored-lists.ts';
 
 export interface Tree {
   readonly prefix: string;
@@ -84,6 +84,7 @@ export interface CopyOptions {
   readonly overwrite?: boolean | undefined;
   readonly prune?: boolean | undefined;
   readonly replaceLists?: boolean | undefined;
+  readonly mergeLists?: boolean | undefined;
   /** Defaults to true for renames only. */
   readonly keepTtl?: boolean | undefined;
 }
@@ -125,28 +126,33 @@ export async function planCopy(
   // source key is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
   const desired = toTargetValues(target, source);
-  const pruned = planDeletions(context.reporter, { ...options, ...target }, desired, present);
-  return { changes: [...changes, ...pruned], unchanged: items.length - changes.length };
+  const { changes: pruned, risks = [] } = planDeletions(
+    { ...options, ...target },
+    desired,
+    present,
+  );
+  return { changes: [...changes, ...pruned], unchanged: items.length - changes.length, risks };
 }
 
 /**
- * Plans the deletions for `prune` or `replaceLists`. Without those options, warns if a list item would inherit fields
- * from the item it overwrites. This is a warning rather than an error (as in `apply`), because a folder with numbered
- * keys may not really be a list.
+ * Plans the deletions for `prune` or `replaceLists`. Without those options, checks whether a list item would inherit
+ * fields from the item it overwrites. Unlike in `apply`, that is never certain, because a folder with numbered keys may
+ * not really be a list.
  */
 function planDeletions(
-  reporter: Reporter,
-  { prefix, prune, replaceLists }: Tree & CopyOptions,
+  { prefix, prune, replaceLists, mergeLists }: Tree & CopyOptions,
   desired: Values,
   present: ReadonlyMap<string, Item>,
-): PlannedChange[] {
-  const extra = planPruning(desired, present);
-  if (prune || extra.length === 0) return extra;
+): Omit<Plan, 'unchanged'> {
+  const extra = mergeLists ? [] : planPruning(desired, present);
+  if (prune || extra.length === 0) return { changes: extra };
   const lists = inferLists(desired.keys(), prefix);
-  if (replaceLists) return extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
-  const mixed = mixedItemsError(lists, desired, present);
-  if (mixed) reporter.warn(mixed.message, mixed.hint);
-  return [];
+  if (replaceLists)
+    return { changes: extra.filter(({ key }) => enclosingLists(key, lists).length > 0) };
+  const mixed = checkLists(lists, desired, present).filter(
+    ({ check }) => check !== 'list-leftovers',
+  );
+  return { changes: [], risks: mixed.map((risk) => ({ ...risk, check: 'inherited-fields' })) };
 }
 
 function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {

@@ -24,7 +24,7 @@ it('plans and applies a file with only a client and a reporter', async () => {
 
   const input = { name: 'app.yaml', chunks: ['host:\nports: [80]\n'] };
   const file = await readDesired(input, { prefix: 'app/' });
-  const { changes } = await planFile(context, file, { prune: true });
+  const { changes, risks } = await planFile(context, file, { prune: true });
   expect(changes.map(({ action, key }) => `${action} ${key}`)).toEqual([
     'update app/host',
     'create app/ports/0',
@@ -37,12 +37,8 @@ it('plans and applies a file with only a client and a reporter', async () => {
   const stored: Record<string, string> = {};
   for await (const [key, value] of client.text().entries()) stored[key] = value;
   expect(stored).toEqual({ 'app/host': '', 'app/ports/0': '80', other: 'x' });
-  expect(reports).toEqual([
-    '1 key ("app/host") will be cleared: no value in the file',
-    2,
-    1,
-    'end',
-  ]);
+  expect(reports).toEqual([2, 1, 'end']);
+  expect(risks).toMatchObject([{ check: 'empty-input' }]);
   await expect(writeParts(context, parts, operation)).rejects.toMatchObject({
     code: 'CONDITION_FAILED',
     hint: 'plan again',

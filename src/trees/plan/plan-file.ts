@@ -1,27 +1,33 @@
 import { underPrefix } from '../../client/keys/key-range.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { noteKeys, type Reporter, reportIfRestricted, type TreeContext } from '../context.ts';
 import { foldersOf } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readAllItems, readItems } from '../read-items.ts';
+import { checkLists } from './list-checks.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
-import { type SiblingOptions, siblingError } from './sibling-trees.ts';
-import { checkLeftovers, findFormerLists, readLists } from './stored-lists.ts';
+import { scanKeys } from './scan-keys.ts';
+import { checkPrunedSiblings, type SiblingOptions } from './sibling-trees.ts';
+import { findFormerLists, readExtraListKeys } from './stored-lists.ts';
 
 interface FilePlanOptions extends SiblingOptions {
   /** Whether to delete the keys under the prefix that are not in the file. */
   readonly prune?: boolean | undefined;
   /** Whether to delete the stored keys of the file's lists that are not in the file. */
   readonly replaceLists?: boolean | undefined;
+  /** Whether to keep those keys without checking them. */
+  readonly mergeLists?: boolean | undefined;
+  /** Whether an empty file may prune all keys, and a missing value may clear a key. */
+  readonly allowEmpty?: boolean | undefined;
 }
 
 export interface FilePlan extends Plan {
-  /** If set, the plan may be shown but must not be applied. */
-  readonly blockingError?: MokvError | undefined;
   /** Warnings about how an export of the changed keys will differ from the file. */
   readonly roundTripNotes?: readonly string[];
 }
@@ -33,25 +39,30 @@ export async function planFile(
   options: FilePlanOptions,
 ): Promise<FilePlan> {
   const { reporter } = context;
-  const { prune, replaceLists } = options;
+  const { prune, replaceLists, mergeLists, allowEmpty } = options;
   await resolveVariables(context, file);
   const stored = await readStored(context, file, options);
   const written = planChanges(file.values, stored);
   await checkUpdates(reporter, file, written);
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
-  const scope = {
-    prefix: file.prefix,
-    affected: deleted.map(({ key }) => key),
-    intended: [...file.values.keys(), ...file.lists],
-    isFirstUse: ![...file.values.keys()].some((key) => stored.has(key)),
-  };
+  const deletedKeys = deleted.map(({ key }) => key);
   return {
     changes: [...written, ...deleted],
     unchanged: file.values.size - written.length,
-    blockingError: deletes
-      ? (siblingError(options, 'delete', scope) ?? partialFileError(file, deleted))
-      : await checkLeftovers(reporter, file, stored),
+    risks: [
+      ...(prune
+        ? checkPrunedSiblings(
+            options,
+            file.prefix,
+            [...file.values.keys(), ...file.lists],
+            deletedKeys,
+          )
+        : []),
+      ...(deletes || mergeLists ? [] : checkLists(file.lists, file.values, stored)),
+      ...(allowEmpty ? [] : checkEmptyInput(file, written, deletedKeys)),
+      ...checkPartialExport(file, deletedKeys),
+    ],
     roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
   };
 }
@@ -60,22 +71,23 @@ export async function planFile(
 async function readStored(
   context: TreeContext,
   file: FileContent,
-  { prune, replaceLists }: FilePlanOptions,
+  { prune, replaceLists, mergeLists }: FilePlanOptions,
 ): Promise<Map<string, Item>> {
   if (prune) {
     const { prefix } = file;
     const restriction = reportIfRestricted(context, { prefix }, '--prune may miss some keys');
     return readAllItems(context, prefix, restriction);
   }
-  const inLists = await readLists(context, file.lists, replaceLists);
-  const others = [...file.values.keys()].filter((key) => !inLists.has(key));
-  const scalars = await readItems(context, others);
+  const { values, lists } = file;
+  const stored = await readItems(context, [...values.keys()]);
+  if (mergeLists) return stored;
   // Look for stored lists that the file replaces with a scalar. Without `replaceLists`, check only new scalar keys, so
   // the warning about leftover list items isn't repeated on every apply.
-  const candidates = others.filter((key) => replaceLists || !scalars.has(key));
-  const former = new Set(await findFormerLists(context, file.values, candidates));
-  for (const list of former) file.lists.add(list);
-  return new Map([...inLists, ...scalars, ...(await readLists(context, former, replaceLists))]);
+  const candidates = [...values.keys()].filter(
+    (key) => (replaceLists || !stored.has(key)) && enclosingLists(key, lists).length === 0,
+  );
+  for (const list of await findFormerLists(context, values, candidates)) lists.add(list);
+  return new Map([...stored, ...(await readExtraListKeys(context, lists, values, replaceLists))]);
 }
 
 /**
@@ -96,42 +108,72 @@ async function planDeletions(
   return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
 }
 
-function partialFileError(
-  { isPartial }: FileContent,
-  deleted: readonly PlannedChange[],
-): MokvError | undefined {
-  if (!isPartial || deleted.length === 0) return undefined;
-  const message = 'the export is incomplete, so --prune could delete keys that still exist in etcd';
-  return new MokvError('USAGE', message, { hint: 'export without --limit, or omit --prune' });
+/** A program that fails produces an empty file, and a template with an unset variable a name without a value. */
+function checkEmptyInput(
+  { values, lists, blank }: FileContent,
+  written: readonly PlannedChange[],
+  deleted: readonly string[],
+): Risk[] {
+  const check = 'empty-input';
+  if (values.size + lists.size === 0 && deleted.length > 0) {
+    const message = `the input has no keys, so --prune deletes ${formatKeyCount(deleted)}`;
+    return [{ check, message, hint: 'to delete them, add --allow-empty' }];
+  }
+  const cleared = written.filter(({ action, key }) => action === 'update' && blank.has(key));
+  if (cleared.length === 0) return [];
+  const message = `this clears ${formatKeyCount(cleared.map(({ key }) => key))} with no value in the file`;
+  return [{ check, message, hint: 'to clear a value, write "" or add --allow-empty' }];
+}
+
+function checkPartialExport({ isPartial }: FileContent, deleted: readonly string[]): Risk[] {
+  if (!isPartial || deleted.length === 0) return [];
+  const message = `the export is incomplete, so this deletes ${formatKeyCount(deleted)} that may still exist in etcd`;
+  const hint =
+    'export without --limit; to delete these keys, remove the "more" field from the export';
+  return [{ check: 'partial-export', message, hint }];
 }
 
 /**
  * Maps .env variables to existing keys, e.g. `DB_HOST` to `db/host`. Creating a second key for the same variable would
  * make it impossible to load the prefix as environment variables.
  */
-async function resolveVariables({ client, call }: TreeContext, file: FileContent): Promise<void> {
+async function resolveVariables(context: TreeContext, file: FileContent): Promise<void> {
   const { prefix, values, variables } = file;
   if (variables.size === 0) return;
   const matches: { readonly key: string }[] = [];
-  for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
-    if (entry.type === 'group') continue;
-    const relativeKey = entry.key.slice(prefix.length);
+  for (const key of await scanKeys(context, underPrefix(prefix), seekVariables(file))) {
+    const relativeKey = key.slice(prefix.length);
     const name = variableName(relativeKey);
     // Skip keys that the file sets by their exact name. If it has both http_proxy and HTTP_PROXY, the latter must not
     // be mapped to the key http_proxy.
-    if (values.has(entry.key) && name !== relativeKey) continue;
-    if (variables.has(name ?? '')) matches.push(entry);
+    if (values.has(key) && name !== relativeKey) continue;
+    if (variables.has(name ?? '')) matches.push({ key });
   }
   for (const [name, { key }] of byVariableName(matches, prefix)) file.rename(name, key);
 }
 
+/** Skips the keys that begin like no variable's key, e.g. all of `user/` if the file has only `USE_TLS`. */
+function seekVariables({ prefix, variables }: FileContent): (last: string) => string {
+  const beginnings = new Set(
+    [...variables].flatMap((name) => Array.from(name, (_, at) => name.slice(0, at + 1))),
+  );
+  return (last) => {
+    let beginning = '';
+    for (const character of last.slice(prefix.length)) {
+      beginning += character;
+      if (!beginnings.has(variableName(beginning) ?? '')) return `${prefix}${beginning}\u{10ffff}`;
+    }
+    return last;
+  };
+}
+
 /**
- * Warns if an update clears a value or removes a TTL or lease. Throws if a key would be cleared because YAML parsed its
+ * Warns if an update removes a TTL or lease. Throws if a key would be cleared because YAML parsed its
  * unquoted value as syntax, e.g. `color: #fff`.
  */
 async function checkUpdates(
   reporter: Reporter,
-  { blank, swallowed }: FileContent,
+  { swallowed }: FileContent,
   changes: readonly PlannedChange[],
 ): Promise<void> {
   const updated = changes.flatMap((change) => (change.action === 'update' ? [change.before] : []));
@@ -142,8 +184,6 @@ async function checkUpdates(
       hint: 'quote values that start with |, > or #; to clear the value, write ""',
     });
   }
-  const cleared = updated.filter(({ key }) => blank.has(key));
-  await noteKeys(reporter, cleared, 'will be cleared: no value in the file');
   const expiring = updated.filter((item) => !isPermanent(item));
   await noteKeys(reporter, expiring, 'will no longer expire: an update removes the TTL or lease');
 }

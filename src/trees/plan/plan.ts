@@ -1,11 +1,14 @@
 import type { Compare, Item, Operation, Transaction } from '../../client/kv-api.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 
 export interface Plan {
   readonly changes: readonly PlannedChange[];
   /** The number of keys that already have the desired value. */
   readonly unchanged: number;
+  /** What the safety checks found. Report it before applying the plan. */
+  readonly risks?: readonly Risk[];
 }
 
 /** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */

@@ -1,34 +1,26 @@
 import { expect, it } from 'vitest';
-import { siblingKeys } from './sibling-trees.ts';
+import { checkPrunedSiblings } from './sibling-trees.ts';
 
 it.each([
-  // Columns: prefix, intended keys, the prefix's own keys, sibling keys.
+  // Columns: prefix, keys in the file, then deleted keys that are the prefix's own, unclear, and of a sibling tree.
+  ['c/shop', 'c/shop/x', 'c/shop c/shop/a c/shop/b:c', '', 'c/shop-eu/a c/shopping c/shop:eu/a'],
   [
-    'c/shop',
-    'c/shop/',
-    'c/shop c/shop/a c/shop/b:c',
-    'c/shop-eu/a c/shopping c/shop.bak/a c/shop:eu/a',
+    'shop',
+    'shoppool shopdb/host',
+    'shopdb/port',
+    'shopold shopweb/port shop_comment',
+    'shop/a shop-eu/a shop.a shop-eu.a shop_eu/db',
   ],
-  [
-    'c/shop',
-    'c/shoppool c/shopdb/host',
-    'c/shopold c/shopdb/port',
-    'c/shop/a c/shop-eu/a c/shop.a c/shop-eu.a c/shop_eu_db',
-  ],
-  ['app', 'app:', 'app:a app:b/c', 'apple:a app2'],
-  ['app', 'app.', 'app.a', 'apple.a'],
-  ['größe', '', '', 'größer/a'],
-  ['flag', '', 'flag_a flagB flag1.json', ''],
-  ['app:', '', 'app:a/b app:c:d', ''],
-  ['flag_', '', 'flag_a/b', ''],
-])('the prefix %s with "%s" owns "%s" but not "%s"', (prefix, ...lists) => {
-  const [intended = [], own = [], siblings = []] = lists.map((list) =>
-    list.split(' ').filter(Boolean),
-  );
-  expect(siblingKeys({ prefix, intended, affected: [...own, ...siblings] })).toEqual(siblings);
-});
-
-it("owns a key in one of the file's folders, even if no key of the file is stored", () => {
-  const reach = { prefix: 'shop', intended: ['shopdb/port'], isFirstUse: true };
-  expect(siblingKeys({ ...reach, affected: ['shopdb/host', 'shopping'] })).toEqual(['shopping']);
+  ['shop', '', '', 'shopweb/port', 'shop/a shop-eu/a'],
+  ['shop', 'shop-eu/a', 'shop-eu/b', 'shop-us/a', 'shop/a'],
+  ['app', 'app:x', 'app:a app:b/c', '', 'apple:a app2'],
+  ['app', 'app.x', 'app.a', '', 'apple.a'],
+  ['app:', '', 'app:a/b app:c:d', '', ''],
+  ['flag_', '', 'flag_a/b', '', ''],
+])('the prefix %s with "%s" owns "%s", may own "%s", but not "%s"', (prefix, ...lists) => {
+  const [written = [], ...groups] = lists.map((list) => list.split(' ').filter(Boolean));
+  for (const [at, check] of [undefined, 'ambiguous-prefix', 'sibling-tree'].entries()) {
+    for (const key of groups[at] ?? [])
+      expect(checkPrunedSiblings({}, prefix, written, [key])[0]?.check, key).toBe(check);
+  }
 });

@@ -2,8 +2,10 @@ import { rejectIfRestricted } from '../../client/keys/key-range.ts';
 import { hasKey, peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import type { TreeContext } from '../context.ts';
-import { candidateTrees, type SiblingOptions, siblingError } from '../plan/sibling-trees.ts';
+import { candidateTrees, type SiblingOptions, siblingRisks } from '../plan/sibling-trees.ts';
+import { endsMidSegment } from '../tree-prefix.ts';
 import { checkRemainder } from './remainder.ts';
 import {
   describeScope,
@@ -37,7 +39,7 @@ export interface PreparedRevert extends RevertPlan {
   readonly remainder: readonly Warning[];
 }
 
-/** Plans the revert, and throws if it could change more or less than the user expects. */
+/** Plans the revert, and checks whether it changes more or less than the user expects. */
 export async function prepareRevert(
   context: RevertContext,
   scope: Scope,
@@ -56,13 +58,6 @@ export async function prepareRevert(
     throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
       hint: skippedKeysHint([leftOut]),
     });
-  const prefix = scope.range.prefix ?? '';
-  const siblings = siblingError(options, 'revert', {
-    prefix,
-    affected: plan.changes.map(({ key }) => key),
-    intended: await existingTrees(context, prefix, reversal),
-  });
-  if (siblings) throw siblings;
   if (changedSince.length > 0 && !force) {
     const keys = formatKeySamples(changedSince);
     const message = `cannot ${reversal.description} without discarding later changes to ${keys}`;
@@ -71,7 +66,12 @@ export async function prepareRevert(
     });
   }
   const remainder = await checkRemainder(context, { scope, reversal, plan, force });
-  return { ...planned, scope, reversal, remainder };
+  const risks = [
+    ...(await checkSiblings(context, scope, planned, options)),
+    ...remainder.filter((one) => 'check' in one),
+  ];
+  const warnings = remainder.filter((one) => !('check' in one));
+  return { ...planned, plan: { ...plan, risks }, scope, reversal, remainder: warnings };
 }
 
 async function checkReadable({ client, call }: TreeContext, { range }: Scope): Promise<void> {
@@ -98,17 +98,25 @@ async function checkLastRevision(
 }
 
 /**
- * Resolves a prefix with no trailing separator to the folder that the user probably meant, e.g. `app/` for `app`. The
- * folder must contain keys either now or after the revert.
+ * Checks for keys outside the folder that a prefix with no trailing separator probably means, e.g. `app/` for `app`. If
+ * there is no such folder, keys in any folder count.
  */
-async function existingTrees(
+async function checkSiblings(
   { client, call }: TreeContext,
-  prefix: string,
-  { steps }: Reversal,
-): Promise<string[]> {
-  for (const tree of candidateTrees(prefix)) {
-    const isReverted = steps.some(({ key }) => key.startsWith(tree));
-    if (isReverted || (await hasKey(client, { prefix: tree }, call))) return [tree];
+  { range: { prefix = '' } }: Scope,
+  { plan }: RevertPlan,
+  options: SiblingOptions,
+): Promise<Risk[]> {
+  if (options.includeSiblings || !endsMidSegment(prefix)) return [];
+  const changed = plan.changes.map(({ key }) => key).filter((key) => key !== prefix);
+  let tree: string | undefined;
+  for (const candidate of candidateTrees(prefix)) {
+    const isReverted = changed.some((key) => key.startsWith(candidate));
+    if (!tree && (isReverted || (await hasKey(client, { prefix: candidate }, call))))
+      tree = candidate;
   }
-  return [];
+  const keys = changed.filter((key) =>
+    tree ? !key.startsWith(tree) : /[/:]/.test(key.slice(prefix.length)),
+  );
+  return siblingRisks(options, 'ambiguous-prefix', { prefix, tree, verb: 'reverts', keys });
 }

@@ -1,9 +1,9 @@
 import type { KeyChange } from '../../client/keys/key-changes.ts';
 import { singleKeyRange, underPrefix } from '../../client/keys/key-range.ts';
-import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { TreeContext } from '../context.ts';
@@ -31,10 +31,13 @@ interface Revert {
 }
 
 /**
- * Returns warnings about changes that the revert does not undo, each with a command that would. Throws CONDITION_FAILED
- * if the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
+ * Returns warnings about changes that the revert does not undo, each with a command that would. A warning is a `Risk` if
+ * the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
  */
-export function checkRemainder(context: RevertContext, revert: Revert): Promise<Warning[]> {
+export function checkRemainder(
+  context: RevertContext,
+  revert: Revert,
+): Promise<(Warning | Risk)[]> {
   const last = revert.reversal.undone.at(-1);
   return last ? checkUndoRemainder(context, revert, last) : renamesSince(context, revert);
 }
@@ -43,7 +46,7 @@ async function checkUndoRemainder(
   context: RevertContext,
   { scope, reversal, plan, force }: Revert,
   last: Revision,
-): Promise<Warning[]> {
+): Promise<(Warning | Risk)[]> {
   const { revision, author } = last;
   const span = author?.changeset
     ? { from: baseRevisionOf(author.changeset) + 1 }
@@ -72,40 +75,40 @@ async function checkUndoRemainder(
     const message = `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`;
     return [{ message, hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}` }];
   }
-  const fix = isComplete ? 'undo the whole rename' : 'first restore the original keys';
-  const message = `revision ${revision} looks like a rename of ${changedKeysText(lost)}; reverting would delete the renamed keys without restoring the originals`;
-  throw new MokvError('CONDITION_FAILED', message, {
-    hint: `add --force to proceed anyway, or ${fix}: ${command}`,
-  });
+  const fix = isComplete ? 'undo the whole rename' : 'restore the original keys';
+  return [renameRisk(revision, lost, `${fix}: ${command}`)];
+}
+
+function renameRisk(revision: number, lost: readonly KeyChange[], fix: string): Risk {
+  const message = `revision ${revision} looks like a rename of ${changedKeysText(lost)}; this deletes the renamed keys without restoring the originals`;
+  return { check: 'partial-rename', message, hint: `add --force if you mean this, or ${fix}` };
 }
 
 /**
- * Warns if a rewind would delete keys that were renamed from outside the selected range, without restoring their
+ * Checks whether a rewind would delete keys that were renamed from outside the selected range, without restoring their
  * old names. Other outside changes need no warning, because a rewind restores a state rather than undoing a command.
  */
 async function renamesSince(
   context: RevertContext,
-  { scope, reversal, plan }: Revert,
-): Promise<Warning[]> {
+  { scope, reversal, plan, force }: Revert,
+): Promise<Risk[]> {
   const deleted = deletedKeys(plan);
-  if (deleted.size === 0) return [];
+  if (force || deleted.size === 0) return [];
   const { changes } = await readChanges(
     context,
     { from: reversal.destination.revision + 1 },
     (one) => one.author?.changeset !== undefined || one.changes.some(({ key }) => deleted.has(key)),
   );
-  const warnings: Warning[] = [];
+  const risks: Risk[] = [];
   for (const action of Map.groupBy(changes, actionIdOf).values()) {
     const outside = action.filter(({ key }) => !isInScope(scope, key));
     const lost = await filterEffective(context, findRenameSources(action, outside, deleted));
     const [first] = lost;
     if (first === undefined) continue;
-    warnings.push({
-      message: `revision ${first.revision} looks like a rename of ${changedKeysText(lost)}; reverting deletes the renamed keys without restoring the originals`,
-      hint: `to restore the original keys: ${context.suggest('revert', narrowestScope(lost), undoTargetOf(first))}`,
-    });
+    const command = context.suggest('revert', narrowestScope(lost), undoTargetOf(first));
+    risks.push(renameRisk(first.revision, lost, `restore the original keys: ${command}`));
   }
-  return warnings;
+  return risks;
 }
 
 function undoTargetOf({ revision, author }: Revision | KeyChange): UndoTarget {

@@ -53,9 +53,9 @@ export class RevisionLog implements AsyncIterable<Revision> {
     return undefined;
   }
 
-  async last(): Promise<Revision | undefined> {
+  async last(matches = (_: Revision) => true): Promise<Revision | undefined> {
     let last: Revision | undefined;
-    for await (const revision of this) last = revision;
+    for await (const revision of this) if (matches(revision)) last = revision;
     return last;
   }
 }

@@ -1,6 +1,8 @@
+import type { KeyChange } from '../../client/keys/key-changes.ts';
+import { singleKeyRange } from '../../client/keys/key-range.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { hasCode, wrapError } from '../../shared/failures.ts';
+import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
@@ -71,8 +73,44 @@ export async function undo(
       : `undo revisions ${first.revision} to ${last.revision}`,
     target: { undo: last.revision, whole: !isSingleRevision },
     undone,
-    warnings: [...warnings, ...resumedRenameWarning(context, scope, undone)],
+    warnings: [
+      ...warnings,
+      ...resumedRenameWarning(context, scope, undone),
+      ...(await earlierValueWarning(context, scope, undone)),
+    ],
   };
+}
+
+/**
+ * If the undone revisions only rewrote values, as a retried command does, points to the last revision that changed one
+ * of them.
+ */
+async function earlierValueWarning(
+  context: RevertContext,
+  scope: Scope,
+  undone: readonly Revision[],
+): Promise<Warning[]> {
+  const changes = undone.flatMap((one) => one.changes);
+  const [first] = changes;
+  if (!first || !changes.every(({ item, previous }) => haveSameValue(item, previous))) return [];
+  const keys = new Set(changes.map(({ key }) => key));
+  const own = keys.size === 1 ? { key: first.key, range: singleKeyRange(first.key) } : scope;
+  const replacesValue = ({ key, item, previous }: KeyChange): boolean =>
+    keys.has(key) && isPermanent(previous) && item !== undefined && !haveSameValue(item, previous);
+  const log = new RevisionLog(context, own.range);
+  // A compaction during this read must not fail the revert.
+  const found = await orFailure(
+    log.last(({ revision, changes }) => revision < first.revision && changes.some(replacesValue)),
+    ['COMPACTED'],
+  );
+  if (found === undefined || found instanceof MokvError) return [];
+  const whole = !own.key && found.author?.changeset !== undefined;
+  return [
+    {
+      message: `revision ${first.revision} changed no value; the last different value was replaced at revision ${found.revision}`,
+      hint: `to restore it: ${context.suggest('revert', own, { undo: found.revision, whole })}`,
+    },
+  ];
 }
 
 async function findAnchor(

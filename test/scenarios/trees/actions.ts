@@ -80,6 +80,12 @@ export class Actions {
     return this.chance(0.3) ? tree.replace(/[/:]$/, '') : tree;
   }
 
+  /** Only strict mode keeps a revert out of sibling trees. */
+  #revertedPrefix(tree: string): string {
+    const prefix = this.#typed(tree);
+    return `--prefix ${prefix}${prefix === tree ? '' : ' --strict'}`;
+  }
+
   #set(keys: Keys): Action {
     const [key, value] = [this.key(), this.value()];
     return { line: `set ${key} ${value}`, named: [key], expected: { ...keys, [key]: { value } } };
@@ -135,10 +141,10 @@ export class Actions {
       key.startsWith(tree) && !keys[key]?.expiry && !then.keys[key]?.expiry;
     const to = this.chance(0.5) ? then.revision : new Date(then.timeMs).toISOString();
     return {
-      line: `revert -y --prefix ${this.#typed(tree)} --to ${to}`,
+      line: `revert -y ${this.#revertedPrefix(tree)} --to ${to}`,
       named: [tree],
       expected: { ...select(keys, (key) => !isReverted(key)), ...select(then.keys, isReverted) },
-      refusals: /--include-siblings|ambiguous|either now or at revision/,
+      refusals: /--include-siblings|--force|ambiguous|either now or at revision/,
       mayLeave: typeof to === 'string' ? leasedRightAfter(then, past, tree) : [],
     };
   }
@@ -146,7 +152,7 @@ export class Actions {
   #undo(tree: string): Action {
     const key = this.chance(0.3) ? this.key(tree) : undefined;
     return {
-      line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
+      line: `revert -y ${key ?? this.#revertedPrefix(tree)}`,
       named: [key ?? tree],
       refusals:
         /--include-siblings|--force|was not reverted|no revertible change|have been compacted|revert may be incomplete|no history for/,

@@ -51,3 +51,14 @@ describe('copy and rename', () => {
     expect(cluster.store.items.get('b')?.leaseId).toBe(1);
   });
 });
+
+it('checks a destination that ends with / before it writes', async () => {
+  cluster.setKeys({ a: '1' });
+  const stderr = expect.stringContaining('[folder-as-key]');
+  expect(await cluster.run('rename a dir/ --strict')).toMatchObject({ exit: 2, stderr });
+  expect(await cluster.run('copy a dir/')).toMatchObject({ exit: 0, stderr });
+  expect(await cluster.run('rename --strict -- a new/')).toMatchObject({
+    exit: 0,
+    stderr: '',
+  });
+});

@@ -10,6 +10,7 @@ import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { keyToPaste } from '../../framework/output/key-to-paste.ts';
 import { formatWriteResult, printNote, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+import { checkSafety, isLiteral } from '../../framework/safety.ts';
 import { outcomeSchema } from '../shared/trees/plan-output.ts';
 import { rejectTreeFlags } from '../shared/trees/tree-flags.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
@@ -67,11 +68,20 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   rejectTreeFlags(run.options, {
     '--prune': prune,
     '--replace-lists': replaceLists,
+    '--merge-lists': run.options.mergeLists,
     '--dry-run': dryRun,
   });
   const from = checkKey(request.from);
   const to = checkKey(request.to);
   const command = request.keepsSource ? 'copy' : 'rename';
+  if (to.endsWith('/') && !from.endsWith('/') && !isLiteral(run)) {
+    const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
+    await checkSafety(run, {
+      check: 'folder-as-key',
+      message: `the new key ${quoted(to)} ends with /, like a folder`,
+      hint: `to ${command} into that folder, use the destination ${inside}; if you mean it, put -- before the keys`,
+    });
+  }
   const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
     moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
       async (error: unknown) => {
@@ -84,11 +94,6 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);
-  if (to.endsWith('/') && !from.endsWith('/')) {
-    const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
-    const hint = `to move it into that folder: mokv rename ${keyToPaste(run, to)} ${inside}`;
-    await printNote(run, `the new key ${quoted(to)} ends with /, like a folder`, hint);
-  }
   if (droppedTtl) {
     const note = `${quoted(from)} expires but the copy does not; use --keep-ttl to copy the expiry`;
     await printNote(run, note);

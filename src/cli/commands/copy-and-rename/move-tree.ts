@@ -20,13 +20,13 @@ import type { Run } from '../../framework/command-context.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { countChanges } from '../shared/trees/plan-output.ts';
 import { reporterOf, withTreeContext } from '../shared/trees/tree-context.ts';
-import { replaceListsFlag, resolveTree, type Side, treeFlags } from '../shared/trees/tree-flags.ts';
+import { listFlags, resolveTree, type Side, treeFlags } from '../shared/trees/tree-flags.ts';
 
 export const renameFlags = [
   flag('--overwrite', 'replace the destination if it exists'),
   ifRevFlag,
   ...treeFlags,
-  replaceListsFlag,
+  ...listFlags,
   ...applyFlags,
 ];
 

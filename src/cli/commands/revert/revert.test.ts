@@ -260,10 +260,10 @@ describe('a rename', () => {
   });
 
   it.each(['--prefix store/', 'store/a', '--prefix store/ --undo 2'])(
-    'is not half undone by revert %s',
+    'is not half undone in strict mode by revert %s',
     async (words) => {
       await followHint(
-        await expectRefusal(`revert -y ${words}`, 'without restoring the originals'),
+        await expectRefusal(`revert -y --strict ${words}`, 'without restoring the originals'),
       );
       expect(await values()).toEqual(shop);
     },
@@ -272,14 +272,14 @@ describe('a rename', () => {
   it('is undone in two steps from retained versions', async () => {
     await node.forgetHistory();
     const first = await followHint(
-      await expectRefusal('revert -y --prefix store/', 'first restore the original keys'),
+      await expectRefusal('revert -y --strict --prefix store/', 'restore the original keys'),
     );
     expect(Object.keys(await values())).toHaveLength(4);
     await followHint(first.stderr);
     expect(await values()).toEqual(shop);
   });
 
-  it.each(['--to 1', '--force'])(
+  it.each(['--to 1', '--undo 2', '--force'])(
     'is partly undone by %s, with a hint to restore the rest',
     async (flag) => {
       const { stderr } = await node.run(`revert -yq --prefix store/ ${flag}`);
@@ -288,6 +288,12 @@ describe('a rename', () => {
       expect(await values()).toEqual(shop);
     },
   );
+
+  it.each(['--to 1', '--undo 2'])('is partly undone in strict mode by %s --force', async (flag) => {
+    await expectRefusal(`revert -y --strict --prefix store/ ${flag}`, '[partial-rename]');
+    await node.run(`revert -y --strict --prefix store/ ${flag} --force`);
+    expect(await values()).toEqual({});
+  });
 
   it('that was resumed points to its first run', async () => {
     await node.kv.set('mall/a', '1', { changeset: await node.kv.newChangeset() });
@@ -311,14 +317,34 @@ describe('a rename', () => {
   });
 });
 
-it('reverts a sibling tree only with --include-siblings', async () => {
+it('reverts numbered trees by their common prefix', async () => {
+  for (const value of '12') await change({ 'tenant1/a': value, 'tenant2/a': value });
+  expect((await node.run('revert -yq --prefix tenant')).stderr).toContain('[ambiguous-prefix]');
+  expect(await values()).toEqual({ 'tenant1/a': '1', 'tenant2/a': '1' });
+});
+
+it.each([
+  ['c/a', ['c/a']],
+  ['--prefix c/', ['c/a', 'c/b']],
+  ['--undo 5', ['c/a']],
+  ['--undo 5', ['c/a', 'c/b']],
+])('points to the last different value if revert %s finds %j rewritten', async (words, keys) => {
+  const write = (value: string) => change(Object.fromEntries(keys.map((key) => [key, value])));
+  for (const value of ['old', 'good', '', '', '']) await write(value);
+  const { exit, stderr } = await node.run(`revert -yq ${words}`);
+  expect([exit, (await values())['c/a']]).toEqual([0, '']);
+  await followHint(stderr);
+  expect(Object.values(await values())).toEqual(keys.map(() => 'good'));
+});
+
+it('in strict mode, reverts a sibling tree only with --include-siblings', async () => {
   await change({ 'shop/a': '1', 'shop-eu/a': '1' });
   await change({ 'shop/a': '2' });
   await node.run('revert -y --prefix shop');
   await change({ 'shop-eu/a': '2' });
   for (const to of ['', ' --to 1'])
-    await expectRefusal(`revert -y --prefix shop${to}`, '--include-siblings');
-  await node.run('revert -y --prefix shop --include-siblings');
+    await expectRefusal(`revert -y --strict --prefix shop${to}`, '--include-siblings');
+  await node.run('revert -y --strict --prefix shop --include-siblings');
   expect(await values()).toEqual({ 'shop/a': '1', 'shop-eu/a': '1' });
 });
 

@@ -84,12 +84,7 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
 }
 
 function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): Scope {
-  const { prefix, to, force, ifRev } = options;
-  if (force && to !== undefined) {
-    throw new MokvError('USAGE', '--force cannot be used with --to', {
-      hint: 'use -y to skip the confirmation prompt',
-    });
-  }
+  const { prefix, ifRev } = options;
   if (prefix === undefined && key !== undefined)
     return { key, range: singleKeyRange(checkKey(key)) };
   if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev requires a single key');

@@ -7,6 +7,7 @@ import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import { noteFlag } from '../../../framework/arguments/write-options.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { printWarning } from '../../../framework/output/output.ts';
+import { checkSafety, warnOrRefuse } from '../../../framework/safety.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
 import { withTreeContext } from './tree-context.ts';
 
@@ -47,8 +48,9 @@ interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint'> {
 }
 
 /**
- * Prints a plan, prompts for confirmation if `question` is set, applies the plan and prints the result. Throws
- * CONDITION_FAILED if a key was modified concurrently. Callers that pass `question` must call `requireConfirmable` first.
+ * Prints a plan and its risks, prompts for confirmation if `question` is set, applies the plan and prints the result.
+ * Throws CONDITION_FAILED if a key was modified concurrently. Callers that pass `question` must call `requireConfirmable`
+ * first.
  */
 export async function applyPlan(
   run: Run<ApplyOptions>,
@@ -60,6 +62,9 @@ export async function applyPlan(
   await explain?.();
   const main = { run, changes: plan.changes, question, retryHint };
   const { steps, revisions } = await planRevisions(run, afterwards ? [main, afterwards] : [main]);
+  // Ask only once, and not at all if there is nothing to write.
+  const needsQuestion = steps.length > 0 && steps.every((step) => step.question === undefined);
+  await (needsQuestion ? checkSafety : warnOrRefuse)(run, ...(plan.risks ?? []));
   const rev = run.options.dryRun ? undefined : await executeSteps(steps, whole.changes.length);
   await printOutcome(run, whole, { rev, revisions }, details);
 }

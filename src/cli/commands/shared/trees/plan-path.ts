@@ -9,7 +9,7 @@ import { openInput } from '../../../framework/arguments/read-input.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { printWarning, writeLines } from '../../../framework/output/output.ts';
 import { withTreeContext } from './tree-context.ts';
-import { replaceListsFlag, siblingHint, siblingsFlag } from './tree-flags.ts';
+import { listFlags, siblingHint, siblingsFlag } from './tree-flags.ts';
 
 /** Help text on input formats, shared by `apply` and `diff`. */
 export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
@@ -28,7 +28,11 @@ export function planFlags(pruneDescription: string) {
     flag('--prefix <prefix>', 'prefix to prepend to every key'),
     flag('--prune', pruneDescription),
     siblingsFlag,
-    replaceListsFlag,
+    ...listFlags,
+    flag(
+      '--allow-empty',
+      'allow empty input to prune all keys, and a missing value to clear a key',
+    ),
     flag('--format <format>', 'input format (detected by default)').choices([
       ...documentFormats,
       ...exportFormats,

@@ -3,23 +3,34 @@ import { commandsForEachTest } from '../../../../../test/support/cli/command-clu
 
 const cluster = commandsForEachTest({ sharesClient: true });
 const users = 'u: [{name: ann, admin: true, port: 1}, {name: bob}]';
+const backends = 'u: [{addr: a, weight: 1, pw: x}, {addr: b, weight: 2, pw: y}]';
 
 it.each([
   ['yaml', users, 'u: [{name: bob}]'],
   ['yaml', users, 'u: [{name: carl, admin: null, port: 1}]'],
-  ['yaml', users, 'u: [{group: ops}]'],
-  ['yaml', 'u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
+  ['yaml', backends, 'u: [{addr: b}]'],
+  ['yaml', backends, 'u: [{addr: b, weight: 1}]'],
+  ['yaml', backends, 'u: [{addr: new}, {addr: a}, {addr: b}]'],
+  ['yaml', 'u: [{port: 1, user: x}, {port: 2, user: y}]', 'u: [{port: 2}]'],
+  ['yaml', 'u: [{user: app, db: a, pw: x}]', 'u: [{user: app, db: new}, {user: app, db: a}]'],
   ['yaml', `t: [{name: ops, ${users}}]`, 't: [{name: ops, u: [{name: bob}]}]'],
   ['yaml', 'u: [{host: db, user: ann, admin: true}]', 'u: [{host: db, user: bob}]'],
   ['yaml', 'u: [[a, b], [c]]', 'u: [[c]]'],
   ['toml', '[[u]]\nname = "ann"\nadmin = true', '[[u]]\nname = "bob"'],
   ['properties', 'u[0].name=ann\nu[0].admin=true', 'u[0].name=bob'],
-])('%s: after %j, %j needs --replace-lists', async (format, before, stdin) => {
+])('%s: after %j, %j needs a flag', async (format, before, stdin) => {
   const words = `- --prefix p/ --format ${format}`;
-  const stderr = expect.stringMatching(/would inherit.*\nhint: --replace-lists/);
+  const stderr = expect.stringMatching(
+    /wrong-list-item.*\n.*--merge-lists.*--replace-lists to delete/,
+  );
   await cluster.run(`apply ${words}`, { stdin: before });
-  expect(await cluster.run(`apply ${words}`, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+  expect(await cluster.run(`apply ${words}`, { stdin })).toMatchObject({ exit: 2, stderr });
   expect(await cluster.run(`diff ${words}`, { stdin })).toMatchObject({ exit: 4, stderr });
+  expect(await cluster.run(`apply ${words} --merge-lists --strict`, { stdin })).toEqual({
+    exit: 0,
+    stdout: expect.stringContaining('0 deleted'),
+    stderr: expect.not.stringContaining('list'),
+  });
   await cluster.run(`apply ${words} --replace-lists`, { stdin });
   expect((await cluster.run(`diff ${words} --prune`, { stdin })).exit).toBe(0);
 });
@@ -31,7 +42,8 @@ it.each([
   [users, 'u: []'],
   ['u: ann', 'u: [ann, bob]'],
   [users, 'u: ann'],
-  ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
+  ['u: [ann]', 'u: [{name: ann}]'],
+  ['t: [{u: [a, b]}]', 't: [{u: [c]}]'],
 ])('after %j, %j mixes no items and deletes nothing', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
   expect(await cluster.run('apply -', { stdin })).toEqual({
@@ -39,6 +51,32 @@ it.each([
     stdout: expect.stringContaining('0 deleted'),
     stderr: expect.stringContaining('left over'),
   });
+});
+
+it.each([
+  [users, 'u: [{name: ann, port: 2}, {name: bob}]'],
+  [users, 'u: [{group: ops}, {group: dev}]'],
+  [backends, 'u: [{addr: a, weight: 2}, {addr: b, weight: 1}]'],
+  ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
+])('after %j, %j keeps the other fields without a warning', async (before, stdin) => {
+  await cluster.run('apply -', { stdin: before });
+  expect(await cluster.run('apply - --strict', { stdin })).toEqual({
+    exit: 0,
+    stdout: expect.stringContaining('0 deleted'),
+    stderr: '',
+  });
+});
+
+it.each([
+  [backends, 'u: [{weight: 2}, {weight: 1}]'],
+  [backends, 'u: [{addr: new}, {addr: b}]'],
+  ['u: [{name: a, mode: slow}, {name: b, mode: fast}]', 'u: [{mode: fast}]'],
+  ['u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
+])('after %j, %j keeps the other fields with a warning', async (before, stdin) => {
+  await cluster.run('apply -', { stdin: before });
+  const stderr = expect.stringContaining('[inherited-fields]');
+  expect(await cluster.run('apply - --strict', { stdin })).toMatchObject({ exit: 2, stderr });
+  expect(await cluster.run('apply - -q', { stdin })).toMatchObject({ exit: 0, stderr });
 });
 
 it('--replace-lists empties a list and keeps every other key', async () => {
@@ -64,6 +102,8 @@ it.each(['copy', 'rename'])('%s -r warns of mixed items, or replaces lists', asy
   await cluster.run('apply -', { stdin: `{qa: {u: [{name: bob}]}, prod: {${users}, z: 1}}` });
   const line = `${command} -r qa prod --overwrite -yq`;
   expect((await cluster.run(`${line} --dry-run`)).stderr).toContain('"prod/u/0/admin"');
+  expect((await cluster.run(`${line} --strict`)).exit).toBe(2);
+  expect((await cluster.run(`${line} --dry-run --merge-lists`)).stderr).toBe('');
   expect(await cluster.run(`${line} --replace-lists`)).toMatchObject({ exit: 0, stderr: '' });
   expect((await cluster.run('export prod/ -o yaml')).stdout).toBe('u:\n  - name: bob\nz: 1\n');
 });

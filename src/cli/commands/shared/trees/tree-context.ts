@@ -16,7 +16,7 @@ export function withTreeContext<Result>(
 
 export function reporterOf(run: LocalRun): Reporter {
   return {
-    note: (message, hint) => printWarning(run, message, hint),
+    note: (message) => printWarning(run, message),
     warn: noteWriter(run),
     progress: (total) => createProgress(run, { label: 'applying', unit: 'keys', total }),
   };

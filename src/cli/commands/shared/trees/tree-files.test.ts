@@ -72,7 +72,7 @@ describe('with a cluster', () => {
   it('a variable updates the key that it maps to', async () => {
     cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
     const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
-    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('("p/db/host") will be cleared');
+    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('clears 1 key ("p/db/host")');
     expect((await apply('DB_HOST=new\nproxy=1\nPROXY=2')).stdout).toContain(
       '+ p/PROXY\n~ p/db/host\n1 created',
     );
@@ -83,7 +83,7 @@ describe('with a cluster', () => {
   it('apply reports items left over from a longer list', async () => {
     cluster.setKeys({ 'l/0': 'a', 'l/1': 'b' });
     expect((await cluster.run('apply -', { stdin: 'l: [b]' })).stderr).toContain(
-      '1 key ("l/1") left over',
+      '1 key ("l/1") [list-leftovers]',
     );
   });
 });

@@ -7,10 +7,13 @@ import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import { type Run, withOptions } from '../../../framework/command-context.ts';
 import { type FolderContext, keyToPaste } from '../../../framework/output/key-to-paste.ts';
 
-export const replaceListsFlag = flag(
-  '--replace-lists',
-  'replace entire lists without pruning other keys',
-);
+export const listFlags = [
+  flag('--replace-lists', 'replace entire lists without pruning other keys'),
+  flag('--merge-lists', 'merge lists by index, keeping all other items and fields').conflicts([
+    'replaceLists',
+    'prune',
+  ]),
+];
 
 export const siblingsFlag = flag(
   '--include-siblings',

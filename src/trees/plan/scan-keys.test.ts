@@ -1,0 +1,66 @@
+import { beforeAll, expect, it, vi } from 'vitest';
+import { nodeForFile } from '../../../test/support/cli/command-node.ts';
+import { KvClient } from '../../client/kv-client.ts';
+
+const node = nodeForFile();
+const lines = (count: number, line: (at: number) => string) =>
+  Array.from({ length: count }, (_, at) => `${line(at)}\n`).join('');
+
+beforeAll(async () => {
+  const unrelated = lines(4000, (at) => `user/${at + 1}: x`);
+  const own = 'db/host: a\nzone/name: a\nzones: [a, b]\nuse/tls: a\n';
+  await node.run('apply -', { stdin: unrelated + own });
+});
+
+/** Runs `diff`, and counts its range requests and the keys in their responses. */
+async function countScans(stdin: string) {
+  const { rangeAll } = KvClient.prototype;
+  let keys = 0;
+  using pages = vi.spyOn(KvClient.prototype, 'range');
+  using scans = vi.spyOn(KvClient.prototype, 'rangeAll');
+  scans.mockImplementation(async function* (this: KvClient, range, options) {
+    // A server would scan keys for a pattern without returning them.
+    expect(options?.match).toBeUndefined();
+    for await (const entry of rangeAll.call(this, range, options)) {
+      keys += 1;
+      yield entry;
+    }
+  });
+  const output = await node.run('diff -', { stdin });
+  return { ...output, keys, requests: scans.mock.calls.length + pages.mock.calls.length };
+}
+
+it.each([
+  ['new keys', lines(40, (at) => `${'az'[at % 2]}${at}: 1`)],
+  ['lists', lines(200, (at) => `${'az'[at % 2]}${at}: [1]`)],
+  ['a value that is named like a large folder', 'user: 1\n'],
+])('skips unrelated keys for a file with %s', async (_, text) => {
+  const { keys, requests, stderr } = await countScans(`${text}zones: a\n`);
+  expect(stderr).toContain('2 keys ("zones/0", "zones/1")');
+  expect(keys).toBeLessThan(300);
+  expect(requests).toBeLessThan(8);
+});
+
+it('finds the keys of .env variables on both sides of unrelated keys', async () => {
+  const { keys, stdout } = await countScans('DB_HOST=b\nUSE_TLS=b\nUSER_NAME=b\nZONE_NAME=b\n');
+  expect(stdout.match(/^[+~] \S+/gm)).toEqual([
+    '+ USER_NAME',
+    '~ db/host',
+    '~ use/tls',
+    '~ zone/name',
+  ]);
+  expect(keys).toBeLessThan(1300);
+});
+
+it('reads a list that is longer than a page', async () => {
+  const { stdout } = await node.run('diff - --replace-lists', { stdin: 'user: [a]' });
+  expect(stdout).toContain('1 to create, 0 to update, 4000 to delete');
+});
+
+it('warns only about the lists that the user can partly read', async () => {
+  const [readable, stdin] = [['db/', 'zones/0'], 'db/hosts: [a]\nzones: [a]'];
+  const { exit, stderr } = await node.runReading(readable, 'apply - --dry-run', { stdin });
+  expect([exit, stderr.match(/under "[^"]*"/g)]).toEqual([0, ['under "zones/"']]);
+  const replace = 'apply - --dry-run --replace-lists';
+  expect((await node.runReading(readable, replace, { stdin })).exit).toBe(5);
+});
