@@ -43,7 +43,7 @@ export function checkLists(
       [...inherited.unclear].filter(isField),
       'a changed list item may be another item, but keeps',
     ],
-    ['list-leftovers', left, 'left over from an earlier version of a list'],
+    ['list-leftovers', left, 'this keeps what is left over from an earlier version of a list'],
   ] as const;
   return findings.flatMap(([check, keys, what]) =>
     keys.length === 0 ? [] : { check, message: `${what}: ${formatKeyCount(keys)}`, hint },
