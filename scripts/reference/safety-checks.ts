@@ -21,8 +21,8 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'unused-flag': ['A flag has no effect, such as `ttl --if-rev` without `--set`', 'Omit it'],
   assignment: ['`set a=1 b=2` writes one key, named `a=1`', '`--` before the key'],
   'lost-quotes': [
-    'A typed value such as `{a:1}` looks like JSON whose quotes the shell removed',
-    '`--` before the value',
+    'A typed value such as `{a:1}` looks like JSON whose quotes the shell removed, or JSON in `batch` would lose them',
+    '`--` before the value; in `batch`, single quotes',
   ],
   'leading-slash': [
     '`set /a` in the interactive REPL creates a key although `a` exists',
@@ -66,6 +66,19 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'partial-rename': ['`revert` deletes renamed keys without restoring the originals', '`--force`'],
 
   // Files
+  'ambiguous-format': ['The first line of a file could be YAML or `.env`', '`--format`'],
+  'ambiguous-value': [
+    'A value has [two readings](files.md#ambiguous-values): quotes or `#` in `.properties`, `$$` in `.env`, or Base64 in an export',
+    '`--format`, or `--no-interpolate`',
+  ],
+  'joined-prefix': [
+    '`apply --prefix app` turns `port` into `appport`',
+    '`--prefix app/`, or `--include-siblings`',
+  ],
+  'unused-anchor': [
+    'YAML drops the first word of a value such as `&Co Ltd`',
+    'Quote the value, or remove the anchor',
+  ],
 
   // Programs
 

@@ -33,6 +33,10 @@ export const safetyChecks = {
   'partial-rename': 'data-loss',
 
   // Files
+  'ambiguous-format': 'mistake',
+  'ambiguous-value': 'data-loss',
+  'joined-prefix': 'mistake',
+  'unused-anchor': 'data-loss',
 
   // Programs
 

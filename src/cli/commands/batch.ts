@@ -6,6 +6,7 @@ import { malformedInputError } from '../../shared/failures.ts';
 import type { InputLine } from '../../shared/files/input.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
@@ -27,6 +28,7 @@ import {
   printNote,
   write,
 } from '../framework/output/output.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
 import { isMarker, setMarker } from './shared/keys/marker-keys.ts';
 import { parseOperation, type SingleOperation } from './shared/keys/parse-operation.ts';
 
@@ -84,12 +86,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
         const operation = parseLine(line);
-        if (losesQuotes(line.text))
-          await printNote(
-            run,
-            `line ${line.number}: double quotes will be stripped from the JSON value`,
-            'wrap the value in single quotes',
-          );
+        warnOrRefuse(run, findLostQuotes(line));
         const { key } = operation;
         if (markers.has(key)) await markers.get(key);
         const call = { ...all, deadline: Date.now() + run.options.timeout };
@@ -109,8 +106,11 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 
-function losesQuotes(text: string): boolean {
-  return /^\s*set\s.*\s[[{]/.test(text) && hasBareJson(text, splitText(text).commands);
+function findLostQuotes({ number, text }: InputLine): Risk | undefined {
+  if (!/^\s*set\s.*\s[[{]/.test(text) || !hasBareJson(text, splitText(text).commands))
+    return undefined;
+  const message = `line ${number}: double quotes will be stripped from the JSON value`;
+  return { check: 'lost-quotes', message, hint: 'wrap the value in single quotes' };
 }
 
 /** Throws USAGE with the line number if the line is malformed. */

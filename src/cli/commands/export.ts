@@ -3,7 +3,6 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
-import { keepNamesHint } from '../../shared/keys/variable-names.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { noteKeys } from '../../trees/context.ts';
@@ -43,6 +42,8 @@ const flags = [
     "read key names from a Go mökv server's data directory, or a file with one key per line",
   ).conflicts(['rev', 'at']),
   flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
+  flag('--unquote-numbers', 'with -o yaml, print decimals such as 3.7 as numbers, not strings'),
+  flag('--literal-keys', 'print folder keys as entries, and split Kubernetes labels at their /'),
 ];
 
 export const command = defineCommand({
@@ -148,12 +149,9 @@ async function formatTreeDocument(
       hint: 'use --match to exclude the key',
     });
   }
-  const { output, keepNames } = run.options;
-  const onRenamed = (notice: string): void => void printNote(run, notice, keepNamesHint);
-  const text =
-    output === 'yaml'
-      ? formatYaml(items, prefix)
-      : formatEnv(items, prefix, { keepNames, onRenamed });
+  const format = run.options.output === 'yaml' ? formatYaml : formatEnv;
+  const onNote = (note: string, hint: string): void => void printNote(run, note, hint);
+  const text = format(items, prefix, { ...run.options, onNote });
   await noteKeys(reporter, filterExpiring(items), 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }

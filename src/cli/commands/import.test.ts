@@ -114,13 +114,15 @@ describe('a Consul export', () => {
   });
 
   it('is decoded after a script has added a field', async () => {
-    const stdin = lines(records.map((one) => ({ ...one, env: 'prod' })));
+    const stdin = lines(records.map((one) => ({ ...one, env: 'prod', lease_id: null })));
     expect((await imported(stdin)).keys).toMatchObject({ 'app/db': 'postgres' });
   });
 
   it('warns of a value that was edited by hand and happens to be Base64', async () => {
     const stdin = JSON.stringify([...records, { key: 'port', flags: 0, value: '8080' }]);
-    expect((await imported(stdin)).stderr).toContain('1 key ("port") decoded to binary');
+    expect((await imported(stdin)).stderr).toContain(
+      '1 key ("port") decoded from Base64 to binary',
+    );
   });
 
   it('is rejected if only some of it is Base64', async () => {

@@ -2,6 +2,7 @@ import { inChangeset } from '../../client/keys/changeset.ts';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
@@ -16,6 +17,7 @@ import { defineCommand, type Run } from '../framework/command-context.ts';
 import { keyToPaste } from '../framework/output/key-to-paste.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
+import { checkSafety, warnOrRefuse } from '../framework/safety.ts';
 
 const flags = [
   flag('--prefix <prefix>', 'prefix to prepend to every key'),
@@ -63,9 +65,11 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   // Save any error from reading the file, so it can be reported instead of the less useful RPC error that follows.
   let failure: unknown;
   let sent = 0;
+  // Once keys have been sent, answering no could not leave the store unchanged.
+  const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
     try {
-      for await (const item of reader.items(readJsonRecords(openInput(run, file)))) {
+      for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
         yield { ...item, key: checkKey(`${prefix}${item.key}`) };
         progress.add(1);
         sent += 1;

@@ -22,6 +22,7 @@ import {
   printWarning,
   write,
 } from '../framework/output/output.ts';
+import { checkSafety } from '../framework/safety.ts';
 import { txnWithMarkers } from './shared/keys/marker-keys.ts';
 
 export const command = defineCommand({
@@ -103,8 +104,8 @@ async function readTransaction(run: Run, file: string | undefined): Promise<AnyT
     import('../../trees/formats/parse-yaml.ts'),
     import('./shared/keys/parse-operation.ts'),
   ]);
-  const { value, notes } = parseYaml(text, 'the transaction');
-  for (const note of notes) await printWarning(run, note);
+  const { value, risks } = parseYaml(text, 'the transaction');
+  await checkSafety(run, ...risks);
   try {
     return parseTransaction(value ?? {});
   } catch (error) {

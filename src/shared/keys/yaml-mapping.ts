@@ -11,7 +11,15 @@ export function toYamlPath(name: string): string[] {
 }
 
 /**
- * Whether the text can be exported unquoted as a boolean or number. It must round-trip through YAML parsers unchanged,
+ * Whether `export -o yaml` prints the text without quotes by default. A decimal is quoted because it may be a version:
+ * a program that reads `3.7` as a number also takes `3.10` for 3.1.
+ */
+export function isExportedBare(text: string): boolean {
+  return /^(true|false|0|-?[1-9]\d{0,14})$/.test(text);
+}
+
+/**
+ * Whether the text can be represented as a boolean or number. It must round-trip through YAML parsers unchanged,
  * which `010`, `1.10` and `no` do not.
  */
 export function isExportedTyped(text: string): boolean {

@@ -2,17 +2,19 @@ import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { positionAt } from '../../shared/formats/text.ts';
+import { KeyTally } from '../../shared/keys/key-samples.ts';
 import {
   byVariableName,
   describeRenamed,
+  keepNamesHint,
   variableName,
   verbatimName,
 } from '../../shared/keys/variable-names.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { emptyKeyComments, isFolderKey, type Leaf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
-import { envAssignment, type FileOptions } from './file-format.ts';
-import { Interpolator } from './interpolation.ts';
+import { type ExportOptions, envAssignment, type FileOptions } from './file-format.ts';
+import { Interpolator, unescapedNote } from './interpolation.ts';
 
 /**
  * Prefix of the comment that records a variable's original key, since `DB_HOST` could come from `db/host` or `db-host`.
@@ -23,16 +25,14 @@ const keyComment = '# key: ';
 export function formatEnv(
   items: readonly Leaf[],
   prefix: string,
-  {
-    keepNames,
-    onRenamed,
-  }: { keepNames?: boolean | undefined; onRenamed?: (notice: string) => void } = {},
+  { keepNames, literalKeys, onNote }: ExportOptions = {},
 ): string {
-  const folders = items.filter((item) => isFolderKey(item, prefix));
-  const variables = items.filter((item) => !isFolderKey(item, prefix));
+  const isComment = (item: Leaf): boolean => !literalKeys && isFolderKey(item, prefix);
+  const folders = items.filter(isComment);
+  const variables = items.filter((item) => !isComment(item));
   const named = byVariableName(variables, prefix, keepNames ? verbatimName : variableName);
   const renamed = keepNames ? undefined : describeRenamed(named);
-  if (renamed !== undefined) onRenamed?.(renamed);
+  if (renamed !== undefined) onNote?.(renamed, keepNamesHint);
   const lines = [...named].map(([name, { key, value }]) => {
     const text = Buffer.from(value).toString();
     if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
@@ -59,14 +59,24 @@ export function readEnv(text: string, options: FileOptions, content: FileContent
   // users append overrides to an exported file.
   const variables = new Map<string, Variable>();
   const reader = new EnvReader(text, interpolator, options.format === 'compose');
+  const unescaped = new KeyTally();
   for (const variable of reader.variables()) {
     const earlier = variables.get(variable.name);
     const key = variable.key ?? earlier?.key;
-    for (const note of interpolator.takeNotes()) content.noteKey(key ?? variable.name, note);
+    for (const note of interpolator.takeNotes()) {
+      if (note === unescapedNote) unescaped.add(content.prefix + (key ?? variable.name));
+      else content.noteKey(key ?? variable.name, note);
+    }
     if (earlier !== undefined) content.noteRepeated(key ?? variable.name);
     content.checkCount(variables.set(variable.name, { ...variable, key }).size);
   }
   for (const variable of variables.values()) addVariable(content, variable);
+  // 0.3 and earlier read `$$NAME` as a `$` and the value of NAME, which could publish a secret by accident.
+  const message = unescaped.note(unescapedNote);
+  if (message === undefined) return;
+  const hint =
+    'use --format env for this reading, or --no-interpolate to keep $$; for a $ before a variable, write \\$$NAME';
+  content.risks.push({ check: 'ambiguous-value', message, hint });
 }
 
 function addVariable(content: FileContent, { name, key, value }: Variable): void {

@@ -2,7 +2,8 @@ import { MokvError } from '../../shared/errors.ts';
 import { checkKey, checkValueSize } from '../../shared/keys/check-key.ts';
 import { formatKeyCount, KeyTally } from '../../shared/keys/key-samples.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import { isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
+import { isExportedBare, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { endsMidSegment } from '../tree-prefix.ts';
 
@@ -41,6 +42,8 @@ export class FileContent {
    */
   readonly variables = new Set<string>();
   readonly notes: string[] = [];
+  /** Places where the file may have been meant differently. */
+  readonly risks: Risk[] = [];
   /** True if the file is marked as a partial export. */
   isPartial = false;
   readonly prefix: string;
@@ -69,7 +72,7 @@ export class FileContent {
    */
   setScalar(name: string, text: string, isTyped: boolean): void {
     this.set(name, text);
-    if (isTyped !== isExportedTyped(text)) this.noteLoss(name, isTyped ? 'quoted' : 'unquoted');
+    if (isTyped !== isExportedBare(text)) this.noteLoss(name, isTyped ? 'quoted' : 'unquoted');
   }
 
   setBlank(name: string, kind: 'blank' | 'swallowed' = 'blank'): void {
@@ -142,17 +145,22 @@ export class FileContent {
   }
 
   warnings(): string[] {
-    const [first = ''] = this.values.keys();
-    const isJoined =
-      endsMidSegment(this.prefix) && endsMidSegment(first.charAt(this.prefix.length));
     return [
       ...this.notes,
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),
       ...(this.values.size === 0 ? [`no keys found in ${this.#source}`] : []),
-      ...(isJoined
-        ? [`the prefix does not end with /, which produces keys such as ${quoted(first)}`]
-        : []),
     ];
+  }
+
+  /** `isLiteralPrefix` states that the prefix is not meant as a folder. */
+  findRisks(isLiteralPrefix: boolean | undefined): Risk[] {
+    const { prefix, risks } = this;
+    const [first = ''] = this.values.keys();
+    const isJoined = endsMidSegment(prefix) && endsMidSegment(first.charAt(prefix.length));
+    if (!isJoined || isLiteralPrefix) return risks;
+    const message = `the prefix does not end with /, which produces keys such as ${quoted(first)}`;
+    const hint = 'end the prefix with /; if it is not a folder, add --include-siblings';
+    return [...risks, { check: 'joined-prefix', message, hint }];
   }
 
   /** Returns warnings for any of `keys` that would not round-trip through `export -o yaml`. */

@@ -1,13 +1,7 @@
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { MokvError } from '../../shared/errors.ts';
-import { detectEncoding } from '../../shared/formats/text.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { count } from '../../shared/text/quantity.ts';
-
-/** Bytes to read for format detection; enough to get past a license header. */
-const headBytes = 8 * 1024;
 
 export const exportFormats = ['mokv', 'consul', 'etcd'] as const;
 export const documentFormats = ['yaml', 'json', 'toml', 'properties', 'env', 'compose'] as const;
@@ -28,6 +22,15 @@ export interface FileOptions {
   readonly interpolate?: boolean | undefined;
 }
 
+/** The flags of `export -o yaml` and `export -o env`. */
+export interface ExportOptions {
+  readonly keepNames?: boolean | undefined;
+  /** Gives folder keys and Kubernetes labels no special treatment, as in 0.3 and earlier. */
+  readonly literalKeys?: boolean | undefined;
+  readonly unquoteNumbers?: boolean | undefined;
+  readonly onNote?: (note: string, hint: string) => void;
+}
+
 /**
  * Selects the documents of a multi-document file. They are merged only on request, because they
  * are often alternatives, such as Spring profiles.
@@ -46,14 +49,9 @@ export function selectDocuments<Document>(
 }
 
 /** Returns the format if the file name determines it. 'export' covers mokv, Consul and etcd exports. */
-export async function detectFileFormat(
-  path: string,
-): Promise<'export' | 'toml' | 'properties' | undefined> {
+export function detectFileFormat(path: string): 'export' | 'toml' | 'properties' | undefined {
   if (/\.(ndjson|jsonl)$/i.test(path)) return 'export';
-  const format = (['toml', 'properties'] as const).find((one) =>
-    path.toLowerCase().endsWith(`.${one}`),
-  );
-  return format && !looksLikeYaml(format, await readHead(path)) ? format : undefined;
+  return (['toml', 'properties'] as const).find((one) => path.toLowerCase().endsWith(`.${one}`));
 }
 
 /** Whether the name suggests a format that `apply` reads and `import` does not. */
@@ -61,43 +59,10 @@ export function isConfigFileName(path: string): boolean {
   return /\.(ya?ml|toml|properties)$|\.env(\.|$)/i.test(basename(path));
 }
 
-/**
- * Detects YAML content in a file named *.toml or *.properties. This is for backward compatibility: 0.3 and earlier
- * parsed these files as YAML. A flat `a: b` line is also valid .properties syntax, so it does not identify a
- * .properties file as YAML.
- */
-function looksLikeYaml(format: 'toml' | 'properties', head: string): boolean {
-  const lines = head
-    .replaceAll('\r\n', '\n')
-    .replaceAll(/^\s*#.*\n/gm, '')
-    .trimStart();
-  if (/^(\{|---\s)/.test(lines)) return true;
-  if (format === 'toml') return /^("[^"\n]*"|'[^'\n]*'|[^="'[\n]+):\s/.test(lines);
-  return /^[^\s!=]+:[ \t]*\n\s*?([ \t][^\s=]+:\s|- )/m.test(lines) && !/^[^\s:]+ ?=/m.test(lines);
-}
-
-/**
- * Reads the start of a file. Returns '' for pipes, which can be read only once, and on errors, which the parser reports
- * later.
- */
-async function readHead(path: string): Promise<string> {
-  try {
-    if (!(await stat(path)).isFile()) return '';
-    const bytes = await buffer(createReadStream(path, { end: headBytes - 1 }));
-    return new TextDecoder(detectEncoding(bytes)).decode(bytes);
-  } catch {
-    return '';
-  }
-}
-
 export const envAssignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
 
-/** Detects the format from the first line, and adds a note if that line is ambiguous. */
-export function detectFormat(
-  path: string,
-  text: string,
-  notes: string[],
-): 'export' | 'env' | 'yaml' {
+/** Detects the format from the first line, and adds a risk if that line is ambiguous. */
+export function detectFormat(path: string, text: string, risks: Risk[]): 'export' | 'env' | 'yaml' {
   // Check for exports first. An export of one key is also valid JSON, and reading it as a config file would create keys
   // named `key`, `value` and `rev`.
   if (exportStartPattern.test(text) || isEtcdResponse(text)) return 'export';
@@ -108,7 +73,11 @@ export function detectFormat(
   if (head === undefined) return 'yaml';
   const format = /^\s*[^\s"']+\s*:(\s|$)/.test(first) ? 'yaml' : 'env';
   if (/\.|\s=/.test(head) || /^[^"'#]*:(\s|$)/.test(first)) {
-    notes.push(`the format is ambiguous; assuming --format ${format}`);
+    risks.push({
+      check: 'ambiguous-format',
+      message: `the format is ambiguous; assuming --format ${format}`,
+      hint: 'select the format with --format env, yaml, toml or properties',
+    });
   }
   return format;
 }

@@ -10,6 +10,8 @@ const limits = {
   depthMax: 100,
 } as const;
 
+export const unescapedNote = 'with $$ read as $';
+
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\n': '' };
 
 /** Splits a value into escapes, references, braces and runs of other text. */
@@ -107,13 +109,9 @@ export class Interpolator {
   #expandDollar(token: string): string {
     if (token === '$(' && this.#options.format === 'compose') return token;
     if (token !== '$$') throw syntaxError(`unsupported substitution after ${token}`);
-    if (this.#options.format !== 'compose') {
-      this.#pending.add(
-        this.#isDollarEscaped
-          ? 'with $$ read as $; use --no-interpolate to keep $$ unchanged'
-          : 'with $$ kept as written; --format compose reads it as $',
-      );
-    }
+    if (!this.#isDollarEscaped)
+      this.#pending.add('with $$ kept as written; --format compose reads it as $');
+    else if (!this.#options.format) this.#pending.add(unescapedNote);
     return this.#isDollarEscaped ? '$' : token;
   }
 

@@ -30,13 +30,17 @@ it.each([
   ['---\na: |\n  A=1\n  // b\n...\n', { a: 'A=1\n// b\n' }],
   ['__proto__: 1', JSON.parse('{"__proto__":"1"}')],
 ])('reads %j', (text, value) => {
-  expect(parseYaml(text, 'it')).toEqual({ value, notes: [] });
+  expect(parseYaml(text, 'it')).toEqual({ value, risks: [] });
 });
 
 it('warns about an anchor that may be the first word of a string', () => {
   expect(parseYaml('a: 1\nb: &Co Ltd', 'it')).toEqual({
     value: { a: '1', b: 'Ltd' },
-    notes: [expect.stringMatching(/^line 2: the word starting with & is parsed as an anchor/)],
+    risks: [
+      expect.objectContaining({
+        message: 'line 2: the word starting with & is parsed as an anchor',
+      }),
+    ],
   });
 });
 

@@ -12,6 +12,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { withoutJsonComments } from '../../shared/formats/json.ts';
 import type { TextPosition } from '../../shared/formats/text.ts';
 import { type ParsedYaml, parseYamlDocument, parseYamlStream } from '../../shared/formats/yaml.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
 const limits = {
@@ -27,8 +28,7 @@ export interface YamlContent {
    * value, as in `a:`, yields null.
    */
   readonly value: unknown;
-  /** Non-fatal warnings to show to the user. */
-  readonly notes: readonly string[];
+  readonly risks: readonly Risk[];
 }
 
 /** A YAML scalar's value and the style in which it was written. */
@@ -65,20 +65,20 @@ export function parseYaml(input: string, what: string): YamlContent {
       `${value} is not a valid value here; omit it, or quote it to use it as a string`,
     );
   });
-  return { value: reader.read(document.contents), notes: reader.finish() };
+  return { value: reader.read(document.contents), risks: reader.finish() };
 }
 
 /** Like `parseYaml` for the documents that `select` picks, but every scalar is a `YamlScalar`. */
 export function parseYamlDocuments(
   input: string,
   select: (all: readonly ParsedYaml[]) => readonly ParsedYaml[],
-): { readonly documents: readonly unknown[]; readonly notes: readonly string[] } {
+): { readonly documents: readonly unknown[]; readonly risks: readonly Risk[] } {
   const text = withoutJsonComments(input);
   const createError = errorFactory('the document');
   const all = parseYamlStream(text, options, createError);
   const reader = new NodeReader(text, all[0].positionOf, createError, (scalar) => scalar);
   const documents = select(all).map(({ document }) => reader.read(document.contents));
-  return { documents, notes: reader.finish() };
+  return { documents, risks: reader.finish() };
 }
 
 function errorFactory(what: string): (place: TextPosition, why: string) => MokvError {
@@ -133,11 +133,8 @@ class NodeReader {
     return value;
   }
 
-  /**
-   * Checks for unused anchors, which may really be unquoted strings that start with &, such as passwords. Returns the
-   * warnings.
-   */
-  finish(): readonly string[] {
+  /** Checks for unused anchors, which may really be unquoted strings that start with &, such as passwords. */
+  finish(): readonly Risk[] {
     for (const { node } of this.#unused) {
       if (!/^([|>][+-]?\s*)?$/.test(this.#sourceOf(node)) && /^[\w.-]+$/.test(node.anchor ?? ''))
         continue;
@@ -147,9 +144,9 @@ class NodeReader {
     if (first === undefined) return [];
     const { line } = this.#placeOf(first.node.range[0]);
     const others = this.#unused.size > 1 ? ` and ${this.#unused.size - 1} more` : '';
-    return [
-      `line ${line}${others}: the word starting with & is parsed as an anchor; quote the value to keep it as text`,
-    ];
+    const message = `line ${line}${others}: the word starting with & is parsed as an anchor`;
+    const hint = 'quote the value to keep the word as text, or remove the unused anchor';
+    return [{ check: 'unused-anchor', message, hint }];
   }
 
   #valueOf(node: ParsedNode): unknown {

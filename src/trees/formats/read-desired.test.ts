@@ -58,6 +58,8 @@ it.each<[string | Buffer, FileOptions, Record<string, string>]>([
 
 it.each([
   ['a.toml', '# c\nurl: http://h/?a=1\n', { url: 'http://h/?a=1' }],
+  ['a.toml', '%YAML 1.2\n---\na: 1\n', { a: '1' }],
+  ['a.properties', '[{"key": "a", "value": "1"}]', { a: '1' }],
   ['a.toml', '"a: b" = 1\n', { 'a: b': '1' }],
   ['a.toml', '[db]\nnote = "a: b"\n', { 'db/note': 'a: b' }],
   ['a.properties', 'a: 1\ndb:\r\n  # c\r\n  host: h\r\n', { a: '1', 'db/host': 'h' }],

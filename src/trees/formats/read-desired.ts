@@ -3,7 +3,7 @@ import { join, sep } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
-import { type Input, readText } from '../../shared/files/input.ts';
+import { documentCharsMax, type Input, readChunks, readText } from '../../shared/files/input.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { checkText, checkValueSize } from '../../shared/keys/check-key.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -19,6 +19,7 @@ import {
   type FileOptions,
 } from './file-format.ts';
 import { type JsonRecord, readJsonRecords, splitJsonRecords } from './json-records.ts';
+import { readNamedOrYaml } from './misnamed-yaml.ts';
 
 /** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
 export async function readDesired(
@@ -27,13 +28,29 @@ export async function readDesired(
   onSkipped?: (notice: string) => Promise<void>,
 ): Promise<FileContent> {
   const { name, path } = input;
-  const content = new FileContent(options.prefix ?? '', name);
   if (path !== undefined && (await isDirectory(path))) {
     checkOptions('directory', options);
+    const content = new FileContent(options.prefix ?? '', name);
     await readDirectory(path, content, onSkipped);
     return content;
   }
-  const format = options.format ?? (await detectFileFormat(path ?? ''));
+  if (options.format) return readFile(input, options.format, options);
+  const named = detectFileFormat(path ?? '');
+  if (named !== 'toml' && named !== 'properties') return readFile(input, named, options);
+  const bytes = Buffer.concat(await readChunks(input, documentCharsMax));
+  return readNamedOrYaml(named, bytes, (format) =>
+    readFile({ ...input, chunks: [bytes] }, format, options),
+  );
+}
+
+/** If `format` is undefined, it is detected from the content. */
+async function readFile(
+  input: Input,
+  format: FileFormat | 'export' | undefined,
+  options: FileOptions,
+): Promise<FileContent> {
+  const { name, path } = input;
+  const content = new FileContent(options.prefix ?? '', name);
   if (format !== undefined) checkOptions(format, options);
   if (format === 'toml') {
     const { readToml } = await import('./read-toml.ts');
@@ -55,7 +72,7 @@ async function parseText(
   options: FileOptions,
   content: FileContent,
 ): Promise<void> {
-  const format = options.format ?? detectFormat(fileName, text, content.notes);
+  const format = options.format ?? detectFormat(fileName, text, content.risks);
   checkOptions(format, options);
   if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
   const read =
@@ -104,7 +121,8 @@ async function readExport(
 ): Promise<void> {
   const { ExportReader } = await import('./read-export.ts');
   const reader = new ExportReader(exportFormats.find((one) => one === format));
-  for await (const { key, value, ttlMs } of reader.items(records)) {
+  const items = reader.items(records, (risk) => void content.risks.push(risk));
+  for await (const { key, value, ttlMs } of items) {
     if (ttlMs !== undefined) content.noteKey(key, 'TTL ignored; use import to preserve TTLs');
     content.set(key, value);
   }

@@ -6,6 +6,7 @@ import { malformedInputError } from '../../shared/failures.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey, checkValueSize } from '../../shared/keys/check-key.ts';
 import { KeyTally } from '../../shared/keys/key-samples.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ExportFormat } from './file-format.ts';
 import type { JsonRecord } from './json-records.ts';
@@ -50,18 +51,38 @@ export class ExportReader {
     this.#format = format;
   }
 
-  /** Throws USAGE with the line number if a record is invalid. */
+  /**
+   * Throws USAGE with the line number if a record is invalid. Calls `onRisk` at most once, before it yields the first
+   * key whose value may have been meant differently.
+   */
   async *items(
     records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
+    onRisk: (risk: Risk) => Promise<void> | void,
   ): AsyncGenerator<ImportedItem, void, void> {
     const sample = new Sample();
+    let isReported = this.#format !== undefined;
+    const decodeItems = async (entries: readonly Entry[]): Promise<ImportedItem[]> => {
+      const items = entries.map((entry) => atLine(entry, () => this.#decodeItem(entry, sample)));
+      const risk = isReported ? undefined : this.#findRisk();
+      isReported ||= risk !== undefined;
+      if (risk) await onRisk(risk);
+      return items.filter((item) => item !== undefined);
+    };
     for await (const record of records) {
       const entry = atLine(record, () => this.#parseEntry(record));
       if (entry === undefined) continue;
-      for (const item of this.#decodeItems(sample.add(entry, record.text.length), sample))
-        yield item;
+      for (const item of await decodeItems(sample.add(entry, record.text.length))) yield item;
     }
-    yield* this.#decodeItems(sample.end(), sample);
+    yield* await decodeItems(sample.end());
+  }
+
+  #findRisk(): Risk | undefined {
+    const message =
+      this.#undecoded.note('stored without decoding, although the value may be Base64') ??
+      this.#words.note('decoded from Base64 to binary data, although the value may be plain text');
+    if (message === undefined) return undefined;
+    const hint = `use --format ${this.#decoded?.toLowerCase() ?? 'consul'} to decode all values, or --format mokv to store them as written`;
+    return { check: 'ambiguous-value', message, hint };
   }
 
   /** Returns warnings about the keys read so far. */
@@ -70,8 +91,6 @@ export class ExportReader {
     return [
       this.#decoded && `detected ${this.#decoded} export format; decoding Base64`,
       this.#isGuess && '--format mokv stores the values as written instead',
-      this.#undecoded.note('stored without decoding; use --format consul to decode Base64 values'),
-      this.#words.note('decoded to binary data; edited values must also be Base64-encoded'),
       this.#flagged.note('with Consul flags dropped: mokv does not support them'),
       this.leased.note('skipped: leases cannot be imported'),
       fields && `ignoring unknown fields: ${fields}`,
@@ -127,23 +146,15 @@ export class ExportReader {
     if (this.#unknownFields.size < limits.fieldNamesMax) this.#unknownFields.add(name);
   }
 
-  #noteFlags({ key, value, hasFlags, isAmbiguous, isBase64 }: Entry, decodes: boolean): void {
+  #noteFlags({ key, hasFlags, isAmbiguous }: Entry, decodes: boolean): void {
     this.#isGuess ||= isAmbiguous && decodes;
-    if (decodes || !isAmbiguous) {
-      if (hasFlags) this.#flagged.add(key);
-      return;
-    }
-    if (hasFlags) this.#unknownFields.add('flags');
-    if (value && !isBase64 && looksEncoded(value)) this.#undecoded.add(key);
+    if (!hasFlags) return;
+    if (decodes || !isAmbiguous) this.#flagged.add(key);
+    else this.#unknownFields.add('flags');
   }
 
-  #decodeItems(entries: readonly Entry[], { isDecoded }: Sample): ImportedItem[] {
-    const items = entries.map((entry) => atLine(entry, () => this.#decodeItem(entry, isDecoded)));
-    return items.filter((item) => item !== undefined);
-  }
-
-  #decodeItem(entry: Entry, isDecoded: boolean): ImportedItem | undefined {
-    const store = isDecoded && this.#format === undefined ? undefined : entry.store;
+  #decodeItem(entry: Entry, sample: Sample): ImportedItem | undefined {
+    const store = sample.isDecoded && this.#format === undefined ? undefined : entry.store;
     this.#decoded ??= store;
     const keyBytes = store === 'etcd' ? decode('key', entry.key) : undefined;
     const key = keyBytes?.toString() ?? entry.key;
@@ -153,6 +164,7 @@ export class ExportReader {
     checkKey(key);
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
+    if (!store && mayBeEncoded(entry, sample)) this.#undecoded.add(key);
     if (store && isWord(text) && !looksEncoded(text)) this.#words.add(key);
     checkValueSize(key, value.length);
     return { key, value, ...(entry.ttlMs ? { ttlMs: entry.ttlMs } : {}) };
@@ -290,7 +302,8 @@ function selectSchema(fields: Readonly<Record<string, unknown>>, format: ExportF
       etcd: etcdSchema,
       consul: isConsulApi ? consulApiSchema : consulSchema,
     }[format];
-  if (['value_b64', 'ttl_ms', 'rev', 'lease_id'].some((name) => name in fields)) return mokvSchema;
+  if (['value_b64', 'ttl_ms', 'rev'].some((name) => name in fields)) return mokvSchema;
+  if (typeof fields.lease_id === 'string') return mokvSchema;
   if ('create_revision' in fields || 'mod_revision' in fields) return etcdSchema;
   if (isConsulApi) return consulApiSchema;
   return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? consulSchema : mokvSchema;
@@ -311,6 +324,8 @@ function fieldNames(fields: object): string[] {
  */
 class Sample {
   isDecoded = false;
+  /** True if the values are stored as written, but 0.3 would have decoded them. */
+  isDisputed = false;
   #buffered: Entry[] | undefined = [];
   #chars = 0;
   #hasValue = false;
@@ -340,9 +355,19 @@ class Sample {
         store === 'etcd' ? [key, value] : store ? [value] : [],
       )
       .filter((text) => text !== '');
-    this.isDecoded ||= texts.length > 0 && (isOwnFormat(buffered, texts) || arePlain(texts));
+    if (texts.length === 0) return buffered;
+    const isPlain = arePlain(texts);
+    this.isDisputed = !isPlain && isOwnFormat(buffered, texts);
+    this.isDecoded = isPlain || this.isDisputed;
     return buffered;
   }
+}
+
+/** Whether a value that is stored as written may have been meant as Base64. */
+function mayBeEncoded(entry: Entry, { isDisputed }: Sample): boolean {
+  if (!entry.value || entry.isBase64) return false;
+  if (isDisputed && entry.store) return isBase64(entry.value);
+  return entry.isAmbiguous && looksEncoded(entry.value);
 }
 
 function arePlain(texts: readonly string[]): boolean {

@@ -6,8 +6,8 @@ import { isYamlMap, parseYamlDocuments, YamlScalar } from './parse-yaml.ts';
 
 /** Reads YAML or JSON. Maps and lists become folders, with list items named 0, 1, 2 and so on. */
 export function readYaml(text: string, options: FileOptions, content: FileContent): void {
-  const { documents, notes } = parseYamlDocuments(text, (all) => selectDocuments(all, options));
-  content.notes.push(...notes);
+  const { documents, risks } = parseYamlDocuments(text, (all) => selectDocuments(all, options));
+  content.risks.push(...risks);
   const maps = documents.filter((document) => document !== null && !isBlank(document));
   if (!maps.every(isYamlMap))
     throw new MokvError('USAGE', 'the document is not a map of keys and values');

@@ -52,8 +52,26 @@ describe('with a cluster', () => {
   it('numbers and Kubernetes labels are exported as they were applied', async () => {
     const stdin =
       'labels:\n  example.com/tier: web\npod:\n  app.kubernetes.io/name: a\nratio: 0.25\nv: "1.0"\n';
-    expect((await cluster.run('apply - --prefix p/', { stdin })).stderr).toBe('');
-    expect((await cluster.run('export p/ -o yaml')).stdout).toBe(stdin);
+    await cluster.run('apply - --prefix p/', { stdin });
+    expect(await cluster.run('export p/ -o yaml --unquote-numbers')).toMatchObject({
+      stdout: stdin,
+      stderr: '',
+    });
+  });
+
+  it('export -o yaml quotes decimals, which may be versions, and names their keys', async () => {
+    cluster.setKeys({ 'p/new': '3.10', 'p/old': '3.7', 'p/port': '80' });
+    const { stdout, stderr } = await cluster.run('export p/ -o yaml');
+    expect(stdout).toBe('new: "3.10"\nold: "3.7"\nport: 80\n');
+    expect(stderr).toMatch(/1 key \("p\/old"\) quoted.*\n.*--unquote-numbers/);
+  });
+
+  it.each([
+    ['yaml', 'db:\n  "": ""\nk8s.io:\n  name: a\n'],
+    ['env', "# key: db/\nDB_=''\n# key: k8s.io/name\nK8S_IO_NAME=a\n"],
+  ])('export -o %s --literal-keys prints what 0.3 did', async (format, stdout) => {
+    cluster.setKeys({ 'p/db/': '', 'p/k8s.io/name': 'a' });
+    expect((await cluster.run(`export p/ -o ${format} --literal-keys`)).stdout).toBe(stdout);
   });
 
   it('apply summarizes the changed keys that will not round-trip', async () => {
