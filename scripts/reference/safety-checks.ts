@@ -31,7 +31,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'folder-as-key': ['A command for one key is given a folder, such as `a/`', '`--` before the key'],
   'literal-wildcard': [
     'A key or prefix contains `*`, which is not a wildcard there',
-    '`--` after the flags',
+    '`--` after the flags; for `watch`, `--prefix`',
   ],
   'ambiguous-time': ['Daylight saving time repeats or skips a local time', 'Add a UTC offset'],
   'clock-skew': ['A time matches several versions, because a clock was wrong', 'Pass a revision'],
@@ -81,6 +81,29 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
 
   // Programs
+  'empty-prefix': [
+    'A prefix of `run` is empty, or its keys become unreadable',
+    '`--allow-empty`, or omit the prefix',
+  ],
+  'dir-in-use': ['Another `run` is using the `--dir`', '`--share-dir`'],
+  'folder-as-file': ['The output file of `--template` ends with a slash', 'Omit the slash'],
+  'shadowed-variable': ['An inherited variable hides a key from `run`', '`--skip-var NAME`'],
+  'renamed-variable': [
+    'A mixed-case or proxy variable name is converted to uppercase',
+    '`--keep-names`, or an uppercase key',
+  ],
+  'template-type': [
+    'A template tests or compares a string as if it were a boolean or number',
+    '`data.NAME`, or `!= nil`',
+  ],
+  'template-map': [
+    'A template uses `size` or `first` on a map or folder that does not support it',
+    '`keys.size`, or `MAP["size"]` for a key',
+  ],
+  'program-argument': [
+    '`run`, `lock` or `elect` consumes a word that may be meant for the program',
+    "Put mokv's arguments before `--`, and the program after it",
+  ],
 
   // Clusters
   'separate-rotation': [

@@ -39,6 +39,14 @@ export const safetyChecks = {
   'unused-anchor': 'data-loss',
 
   // Programs
+  'empty-prefix': 'mistake',
+  'dir-in-use': 'data-loss',
+  'folder-as-file': 'mistake',
+  'shadowed-variable': 'mistake',
+  'renamed-variable': 'mistake',
+  'template-type': 'mistake',
+  'template-map': 'mistake',
+  'program-argument': 'mistake',
 
   // Clusters
   'separate-rotation': 'mistake',

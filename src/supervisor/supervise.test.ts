@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { KvClient } from '../client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../node/embed.ts';
+import type { Risk } from '../shared/safety-checks.ts';
 import { supervise } from './supervise.ts';
 import type { SupervisorOptions } from './supervisor-context.ts';
 
@@ -23,6 +24,7 @@ function start(given: Partial<SupervisorOptions>, signal = new AbortController()
   const printed: string[] = [];
   const reporter = {
     note: (message: string) => void notes.push(message),
+    warn: ({ message }: Risk) => void notes.push(message),
     print: async (text: string) => void printed.push(text),
     validateOutput: new PassThrough(),
   };

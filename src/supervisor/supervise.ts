@@ -1,5 +1,3 @@
-import type { CallOptions } from '../client/kv-api.ts';
-import type { KvClient } from '../client/kv-client.ts';
 import { LinkedAbortController } from '../shared/async/abort.ts';
 import { backoffMs } from '../shared/async/backoff.ts';
 import { within } from '../shared/async/within.ts';
@@ -8,6 +6,7 @@ import { orFailure, unreachableCodes } from '../shared/failures.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import type { DeliveryChanges } from './delivery/delivery.ts';
 import type { Keys } from './keys/key-entries.ts';
+import { LostKeys } from './keys/lost-keys.ts';
 import { WatchedKeys } from './keys/watched-keys.ts';
 import { Launcher } from './process/launcher.ts';
 import { Rollout } from './rollout/rollout.ts';
@@ -29,13 +28,15 @@ type Outcome = number | 'interrupted' | 'delivered';
  * the program starts is thrown; later ones are only reported.
  */
 export async function supervise(context: SupervisorContext): Promise<Outcome> {
-  await using launcher = await Launcher.open(context.signal, context.reporter.note);
+  const { signal, reporter, options } = context;
+  await using launcher = await Launcher.open(signal, reporter.note, options);
   return await new Supervisor(context, launcher).run();
 }
 
 class Supervisor {
   readonly #context: SupervisorContext;
   readonly #keys: WatchedKeys;
+  readonly #lostKeys: LostKeys;
   readonly #service: Service;
   readonly #rollout: Rollout | undefined;
   readonly #notes: StatusReporter;
@@ -51,6 +52,7 @@ class Supervisor {
     const notes = new StatusReporter(context.reporter);
     this.#context = context;
     this.#keys = new WatchedKeys(context);
+    this.#lostKeys = new LostKeys(context);
     this.#service = service;
     this.#rollout = rollout && new Rollout(context, { rollout, service, notes });
     this.#notes = notes;
@@ -59,6 +61,7 @@ class Supervisor {
 
   async run(): Promise<Outcome> {
     const { options, signal } = this.#context;
+    await using _directory = this.#service.delivery.directory;
     await this.#start();
     if (signal.aborted) return 'interrupted';
     if (options.once && !this.#service.hasProgram) {
@@ -78,7 +81,7 @@ class Supervisor {
   }
 
   async #start(): Promise<void> {
-    const { options, signal } = this.#context;
+    const { options, signal, reporter } = this.#context;
     const [read] = await Promise.all([
       options.prefixes.length > 0 && orFailure(this.#readAtStart(), unreachableCodes),
       this.#service.registration?.check(),
@@ -86,12 +89,18 @@ class Supervisor {
     ]);
     if (read === false) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
+    // If all prefixes are empty, the delivery fails.
+    for (const { prefix, entries } of options.allowEmpty ? [] : keys.sections) {
+      if (entries.length > 0 || keys.entries.length === 0) continue;
+      const message = `no keys found under ${quoted(prefix)}`;
+      reporter.warn({
+        check: 'empty-prefix',
+        message,
+        hint: 'if it is optional, add --allow-empty',
+      });
+    }
     const changed = await this.#service.delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;
-    for (const { prefix, keys: found } of options.allowEmpty ? [] : keys.sections) {
-      if (found.size === 0)
-        this.#notes.report(`no keys found under ${quoted(prefix)}; starting anyway`);
-    }
     if (keys === read && this.#isVerified) await options.cache?.save(keys);
     if (this.#service.hasProgram) return;
     this.#service.isReloadDue =
@@ -113,7 +122,7 @@ class Supervisor {
     this.#isHeldBack = true;
     if (!(cached instanceof MokvError)) return cached;
     const past = { prefixes: attempt.changed, revision: attempt.good_revision };
-    const earlier = await orFailure(this.#keys.read(signal, past), ['COMPACTED']);
+    const earlier = await orFailure(this.#keys.read(signal, { past }), ['COMPACTED']);
     if (earlier instanceof MokvError) throw halted;
     this.#notes.report(`using keys from revision ${past.revision}: ${halted.message}`);
     return earlier;
@@ -159,9 +168,11 @@ class Supervisor {
         .reload(signal)
         .catch(this.#notes.onFailure('failed to reload the new files', signal));
       const hasFailed = service.isReloadDue || this.#isHeldBack;
+      // Poll for lost keys, because no watch event announces a restored permission.
+      const pollMs = this.#lostKeys.isAnyKept ? limits.retry.maxMs : undefined;
       await this.#keys.waitForChanges(
         signal,
-        hasFailed ? backoffMs(limits.retry, retries) : undefined,
+        hasFailed ? backoffMs(limits.retry, retries) : pollMs,
       );
       retries = hasFailed ? retries + 1 : 0;
       await this.#update(signal).catch(this.#notes.onFailure('change not applied', signal));
@@ -182,11 +193,8 @@ class Supervisor {
   }
 
   async #read(signal: AbortSignal): Promise<Keys> {
-    const { client, options } = this.#context;
-    const change = { before: this.#accepted, after: await this.#keys.read(signal) };
-    if (!options.allowEmpty)
-      await checkNoSectionIsLost(client, change, { timeoutMs: options.timeoutMs, signal });
-    return change.after;
+    const keys = await this.#keys.read(signal, { mayBeDenied: true });
+    return this.#lostKeys.restore(this.#accepted, keys, signal);
   }
 
   async #applyNow(signal: AbortSignal): Promise<Keys> {
@@ -214,32 +222,5 @@ class Supervisor {
     await this.#context.options.cache
       ?.save(this.#accepted)
       .catch(this.#notes.onFailure('cannot update the cache', signal));
-  }
-}
-
-/**
- * Throws if an update would remove part of a running service's configuration: all keys under a prefix, or keys that are
- * no longer readable. The service would otherwise silently fall back to earlier prefixes or built-in defaults.
- */
-async function checkNoSectionIsLost(
-  client: KvClient,
-  { before, after }: { readonly before: Keys; readonly after: Keys },
-  call: CallOptions,
-): Promise<void> {
-  const hint = 'if this is intended, restart mokv run or pass --allow-empty';
-  for (const section of after.sections) {
-    const lost = before.entries.filter(
-      ({ key, name }) => key === section.prefix + name && !section.keys.has(key),
-    );
-    for (const { key } of section.isRestricted ? lost : []) {
-      const found = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
-      if (!(found instanceof MokvError)) continue;
-      const message = `you no longer have permission to read ${quoted(key)}`;
-      throw new MokvError('PERMISSION_DENIED', message, { hint });
-    }
-    if (lost.length > 0 && section.keys.size === 0) {
-      const message = `no keys remain under ${quoted(section.prefix)}`;
-      throw new MokvError('NOT_FOUND', message, { hint });
-    }
   }
 }

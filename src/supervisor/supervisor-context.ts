@@ -1,6 +1,7 @@
 import type { Writable } from 'node:stream';
 import type { ContactListeners } from '../client/kv-api.ts';
 import type { KvClient } from '../client/kv-client.ts';
+import type { Risk } from '../shared/safety-checks.ts';
 import type { CacheFile } from './delivery/cache-file.ts';
 import type { VariableOptions } from './delivery/environment-variables.ts';
 import type { TemplateFile } from './delivery/output-files.ts';
@@ -27,6 +28,8 @@ export interface SupervisorOptions {
   readonly variables?: VariableOptions | undefined;
   readonly withholdCredentials?: boolean | undefined;
   readonly dir?: string | undefined;
+  /** Other supervisors may use `dir` at the same time. */
+  readonly shareDir?: boolean | undefined;
   readonly templates: readonly TemplateFile[];
   readonly mode?: number | undefined;
   readonly validate?: Hook | undefined;
@@ -40,6 +43,8 @@ export interface SupervisorOptions {
   readonly settleMs: number;
   /** Time between SIGTERM and SIGKILL. */
   readonly graceMs: number;
+  /** Stops only the program or hook itself, not its descendants. */
+  readonly keepChildren?: boolean | undefined;
   /** The TTL of the registered key and the rollout lock, and the timeout of a health check. */
   readonly ttlMs: number;
   /** The timeout of each request to the cluster. */
@@ -62,6 +67,8 @@ export interface RolloutOptions {
 
 export interface Reporter extends ContactListeners {
   readonly note: (message: string, hint?: string) => void;
+  /** May throw, which cancels the start or the update. */
+  readonly warn: (risk: Risk) => void;
   /** Receives the output of the templates that have no target file. */
   readonly print: (text: string) => Promise<void>;
   readonly validateOutput: Writable;

@@ -7,10 +7,12 @@ import { valueFields } from '../../shared/keys/key-json.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
+import { keepChildrenFlag } from '../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../framework/exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
 import { renderValue, valueLine } from '../framework/output/value-output.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
 import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
 
@@ -19,6 +21,7 @@ const flags = [
   flag('--count <n>', 'exit after n lines (with --observe)', parseWholeNumber),
   queueTtlFlag,
   graceFlag,
+  keepChildrenFlag(),
 ];
 
 export const command = defineCommand({
@@ -66,10 +69,10 @@ async function elect(
 ): Promise<void> {
   const { options } = run;
   checkKey(name);
-  const candidate = await parseCandidate(run, { value, words });
+  const candidate = parseCandidate(run, { value, words });
   if (options.observe ? value !== undefined : options.count !== undefined) {
     const note = options.observe ? 'the value has no effect with' : '--count has no effect without';
-    await printNote(run, `${note} --observe`);
+    warnOrRefuse(run, { check: 'unused-flag', message: `${note} --observe`, hint: 'omit it' });
   }
   return options.observe ? observeLeaders(run, name) : lead(run, name, candidate);
 }
@@ -78,18 +81,19 @@ async function elect(
  * Separates the value from the program after `--`. As in 0.3 and earlier, a single word after `--` is the value,
  * which may start with a dash.
  */
-async function parseCandidate(run: Run<typeof flags>, given: Candidate): Promise<Candidate> {
+function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
   const { value = '', words } = given;
   const afterDashes = run.parsed?.literals?.length ?? 0;
   const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
   if (words.length === 0) {
     const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
+    const message = `${quoted(value)} is parsed as the candidate's value, not as a program`;
     if (isAmbiguous)
-      await printNote(
-        run,
-        `treating ${quoted(value)} as the candidate's value, not as a program`,
-        hint,
-      );
+      warnOrRefuse(run, {
+        check: 'program-argument',
+        message,
+        hint: `for a value, omit --; ${hint}`,
+      });
     return given;
   }
   if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');

@@ -8,7 +8,10 @@ import { checkKey } from '../../shared/keys/check-key.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../framework/arguments/flags.ts';
-import { warnAboutConsumedFlags } from '../framework/arguments/program-arguments.ts';
+import {
+  keepChildrenFlag,
+  warnAboutConsumedFlags,
+} from '../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { ReportedExit } from '../framework/exit-codes.ts';
 import { type FolderContext, keyToPaste } from '../framework/output/key-to-paste.ts';
@@ -24,6 +27,7 @@ const flags = [
     parseDurationOrZero,
   ),
   graceFlag,
+  keepChildrenFlag(),
 ];
 
 export const command = defineCommand({
@@ -61,7 +65,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
       hint: 'specify the program after --, for example: mokv lock NAME -- ./program',
     });
   }
-  await warnAboutConsumedFlags(run, words);
+  warnAboutConsumedFlags(run, words);
   const exit = await withClient(run, async (client, call) => {
     await using held = await acquire(run, client, call, name);
     const variables = {

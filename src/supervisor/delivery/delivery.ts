@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import { keepNamesHint } from '../../shared/keys/variable-names.ts';
+import type { SafetyCheck } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import type { Launcher } from '../process/launcher.ts';
 import { runHook } from '../process/run-hook.ts';
-import { StatusReporter } from '../status-reporter.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
+import { DirectoryClaim } from './directory-claim.ts';
 import { buildVariables, type VariableOptions, type Variables } from './environment-variables.ts';
 import { KeyDirectory } from './key-directory.ts';
 import { renderFiles, replaceFiles } from './output-files.ts';
@@ -32,17 +32,19 @@ export class Delivery {
   /** Number of `deliver` calls that changed the environment variables or files. */
   changeCount = 0;
   readonly pendingReload: PendingReload | undefined;
+  readonly directory: KeyDirectory | undefined;
   readonly #context: SupervisorContext;
   readonly #launcher: Launcher;
-  readonly #shadowedNotes: StatusReporter;
-  readonly #renamedNotes: StatusReporter;
+  /** The last warning of each check, which is not repeated. */
+  readonly #warned = new Map<SafetyCheck, string>();
   #entries: readonly Entry[] = [];
 
   constructor(context: SupervisorContext, launcher: Launcher) {
     this.#context = context;
     this.#launcher = launcher;
-    this.#shadowedNotes = new StatusReporter(context.reporter);
-    this.#renamedNotes = new StatusReporter(context.reporter);
+    const { dir, mode } = context.options;
+    if (dir !== undefined)
+      this.directory = new KeyDirectory(dir, new DirectoryClaim(context), mode);
     this.pendingReload = PendingReload.of(context.options);
   }
 
@@ -50,12 +52,12 @@ export class Delivery {
   async wouldChange(entries: readonly Entry[]): Promise<boolean> {
     const { changed } = await this.#prepare(entries);
     const isDirectoryOutdated =
-      this.#context.options.dir !== undefined && !haveSameContent(entries, this.#entries);
+      this.directory !== undefined && !haveSameContent(entries, this.#entries);
     return changed.variables || changed.files || isDirectoryOutdated;
   }
 
   async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<DeliveryChanges> {
-    const { dir, templates, mode, validate } = this.#context.options;
+    const { templates, validate } = this.#context.options;
     const { variables, files, changed } = await this.#prepare(entries);
     const printed = await Promise.all(
       templates.map(({ render, target }) => (target ? '' : render(entries))),
@@ -78,9 +80,9 @@ export class Delivery {
         await commit();
       });
     };
-    if (dir === undefined) await replace();
+    if (this.directory === undefined) await replace();
     else {
-      await new KeyDirectory(dir, mode).update(entries, (folder, isChanged) => {
+      await this.directory.update(entries, (folder, isChanged) => {
         changed.files ||= isChanged;
         return replace(folder);
       });
@@ -110,13 +112,11 @@ export class Delivery {
   }
 
   #resolveVariables(entries: readonly Entry[], options: VariableOptions): Variables {
-    const { prefixes } = this.#context.options;
-    const { variables, shadowed, renamed } = buildVariables(entries, prefixes, options);
-    if (shadowed.length > 0)
-      this.#shadowedNotes.report(
-        `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
-      );
-    if (renamed !== undefined) this.#renamedNotes.report(renamed, keepNamesHint);
+    const { variables, risks } = buildVariables(entries, this.#context.options.prefixes, options);
+    for (const risk of risks) {
+      if (this.#warned.get(risk.check) !== risk.message) this.#context.reporter.warn(risk);
+      this.#warned.set(risk.check, risk.message);
+    }
     return variables;
   }
 }

@@ -16,6 +16,7 @@ import { toFileError } from '../../shared/files/file-error.ts';
 import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
+import { claimPrefix, type DirectoryClaim } from './directory-claim.ts';
 
 const limits = {
   nameBytesMax: 255,
@@ -38,8 +39,10 @@ export class KeyDirectory {
   readonly #mode: number;
   /** Mode for directories, which grants access to everyone who can read the files. */
   readonly #directoryMode: number;
+  readonly #claim: DirectoryClaim;
 
-  constructor(path: string, mode = privateMode) {
+  constructor(path: string, claim: DirectoryClaim, mode = privateMode) {
+    this.#claim = claim;
     this.#path = resolve(path);
     this.#mode = mode;
     this.#directoryMode = 0o700 | (mode & 0o044) | ((mode & 0o044) >> 2);
@@ -57,6 +60,7 @@ export class KeyDirectory {
     let staged: string | undefined;
     try {
       const links = await this.#ownLinks(entries);
+      await this.#claim.take(this.#path, this.#directoryMode);
       const isLinked = entries.every((entry) => links.has(topLevelName(entry)));
       if (isLinked && (await this.#isUpToDate(entries, directories).catch(() => false))) {
         return await accept(`${this.#at(dataLink)}/`, false);
@@ -73,6 +77,10 @@ export class KeyDirectory {
       if (failure.code !== 'ALREADY_EXISTS') throw failure;
       throw wrapError(failure, { code: 'USAGE', hint: directoryHint });
     }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#claim.release();
   }
 
   #at(...names: readonly string[]): string {
@@ -165,7 +173,7 @@ export class KeyDirectory {
     await rename(this.#at(`${version}.link`), this.#at(dataLink));
     for (const name of await readdir(this.#path)) {
       const isOld = name.startsWith(versionPrefix)
-        ? !kept.includes(name)
+        ? !kept.includes(name) && !name.startsWith(claimPrefix)
         : links.has(name) && !tops.has(name);
       // Ignore cleanup errors: the update succeeded, so the program must be notified. The next update retries the
       // cleanup.

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { absolutePath, followLinks } from './follow-links.ts';
 import type { TemplateFile } from './output-files.ts';
 
@@ -15,13 +16,18 @@ export interface TemplatePaths {
 export async function readTemplates(
   pairs: readonly TemplatePaths[],
   cache: string | undefined,
-  warn: (message: string, hint?: string) => void,
+  warn: (risk: Risk) => void,
 ): Promise<TemplateFile[]> {
   const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
   const taken = new Set(await Promise.all(others.map(identityOf)));
   const files: TemplateFile[] = [];
   for (const pair of pairs) {
-    const target = pair.target && absolutePath(pair.target);
+    const path = pair.target?.replace(/(?<=[^/])\/+$/, '');
+    if (path !== pair.target) {
+      const message = `${pair.target} looks like a directory, but is written as the file ${path}`;
+      warn({ check: 'folder-as-file', message, hint: 'name the file, without a trailing slash' });
+    }
+    const target = path && absolutePath(path);
     const identity = target && (await identityOf(target));
     if (identity && taken.has(identity)) {
       throw new MokvError('USAGE', `${pair.target} is specified more than once`, {

@@ -11,11 +11,11 @@ export interface Entry {
 /** The contents of one prefix, including keys overridden by a later prefix. */
 export interface Section {
   readonly prefix: string;
-  readonly keys: ReadonlySet<string>;
-  /** Hash of the keys and values. */
+  readonly entries: readonly Entry[];
+  /** Hash of the keys and values that were read. */
   readonly digest: string;
-  /** True if the user can read only part of the prefix. */
-  readonly isRestricted: boolean;
+  /** How much of the prefix the user can read. */
+  readonly access: 'all' | 'some' | 'none';
 }
 
 /** The merged keys of all prefixes at one revision, sorted by name. */
@@ -24,6 +24,13 @@ export interface Keys {
   readonly entries: readonly Entry[];
   /** The contents of each prefix before merging. Empty if the keys were loaded from the cache file. */
   readonly sections: readonly Section[];
+}
+
+/** Later sections take precedence. */
+export function mergeSections(revision: number, sections: readonly Section[]): Keys {
+  const byName = new Map(sections.flatMap(({ entries }) => entries.map((one) => [one.name, one])));
+  const entries = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return { revision, entries, sections };
 }
 
 export function invalidKeyError(

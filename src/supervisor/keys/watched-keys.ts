@@ -5,10 +5,18 @@ import { peek } from '../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../client/kv-api.ts';
 import { onAbort } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { StatusReporter } from '../status-reporter.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
-import { type Entry, invalidKeyError, type Keys, type Section } from './key-entries.ts';
+import {
+  type Entry,
+  invalidKeyError,
+  type Keys,
+  mergeSections,
+  type Section,
+} from './key-entries.ts';
 
 const limits = {
   /** Maximum debounce delay under continuous changes, as a multiple of `settleMs`. */
@@ -16,10 +24,11 @@ const limits = {
   watchRetryMs: 5000,
 } as const;
 
-/** Prefixes to read at an earlier revision. */
-interface PastRead {
-  readonly prefixes: readonly string[];
-  readonly revision: number;
+interface ReadMode {
+  /** Prefixes to read at an earlier revision. */
+  readonly past?: { readonly prefixes: readonly string[]; readonly revision: number };
+  /** Returns an unreadable prefix as an empty section instead of throwing, provided that another one is readable. */
+  readonly mayBeDenied?: boolean;
 }
 
 /**
@@ -43,22 +52,21 @@ export class WatchedKeys {
    * Reads and merges the keys under all prefixes. The read is linearizable, so a leaderless cluster returns an error
    * rather than an incomplete set of keys.
    */
-  async read(signal: AbortSignal, past?: PastRead): Promise<Keys> {
-    const { prefixes, timeoutMs } = this.#context.options;
+  async read(signal: AbortSignal, { past, mayBeDenied }: ReadMode = {}): Promise<Keys> {
+    const { prefixes } = this.#context.options;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
-    const range = { prefix: prefixes[0] };
-    const { revision } = await peek(this.#context.client, range, { timeoutMs, signal });
-    const entries = new Map<string, Entry>();
+    const tolerated = mayBeDenied ? (['PERMISSION_DENIED'] as const) : [];
+    const revision = await this.#currentRevision(signal);
     const sections: Section[] = [];
     for (const prefix of prefixes) {
       const at = past?.prefixes.includes(prefix) ? past.revision : revision;
-      const [section, own] = await this.#readSection(prefix, at, signal);
-      sections.push(section);
-      for (const entry of own) entries.set(entry.name, entry);
+      const read = await orFailure(this.#readSection(prefix, at, signal), tolerated);
+      sections.push(
+        read instanceof MokvError ? { prefix, entries: [], digest: '', access: 'none' } : read,
+      );
     }
     this.#readRevision = revision;
-    const sorted = [...entries.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    return { revision: past?.revision ?? revision, entries: sorted, sections };
+    return mergeSections(past?.revision ?? revision, sections);
   }
 
   /**
@@ -98,15 +106,24 @@ export class WatchedKeys {
     while (leftMs() > 0 && !signal.aborted) await within(Math.max(leftMs(), 1), signal);
   }
 
-  async #readSection(
-    prefix: string,
-    revision: number,
-    signal: AbortSignal,
-  ): Promise<[Section, Entry[]]> {
+  /** Asks with the first prefix that the user can read. */
+  async #currentRevision(signal: AbortSignal): Promise<number> {
+    const { client, options } = this.#context;
+    const call = { timeoutMs: options.timeoutMs, signal };
+    let denial: MokvError | undefined;
+    for (const prefix of options.prefixes) {
+      const found = await orFailure(peek(client, { prefix }, call), ['PERMISSION_DENIED']);
+      if (!(found instanceof MokvError)) return found.revision;
+      denial ??= found;
+    }
+    throw denial;
+  }
+
+  async #readSection(prefix: string, revision: number, signal: AbortSignal): Promise<Section> {
     const { client, options, reporter } = this.#context;
-    let isRestricted = false;
+    let access: Section['access'] = 'all';
     const onRestricted = (): void => {
-      isRestricted = true;
+      access = 'some';
       if (this.#restricted.has(prefix)) return;
       this.#restricted.add(prefix);
       reporter.note(describeRestriction({ prefix }, 'some may be missing'));
@@ -124,8 +141,7 @@ export class WatchedKeys {
       entries.push({ key, name: key.slice(prefix.length), value: Buffer.from(value) });
       hash.update(JSON.stringify([key, value.length])).update(value);
     }
-    const keys = new Set(entries.map(({ key }) => key));
-    return [{ prefix, keys, digest: hash.digest('hex').slice(0, 16), isRestricted }, entries];
+    return { prefix, entries, digest: hash.digest('hex').slice(0, 16), access };
   }
 
   #handleMessage({ type, revision }: WatchMessage): void {

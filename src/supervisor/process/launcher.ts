@@ -26,6 +26,7 @@ const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 export class Launcher {
   readonly #interruption: AbortSignal;
   readonly #report: Supervision['report'];
+  readonly #keepChildren: boolean;
   readonly #isUnderNohup = isUnderNohup();
   readonly #sharesTerminal = !this.#isUnderNohup && hasControllingTerminal();
   readonly #watchdog = new Watchdog();
@@ -37,13 +38,22 @@ export class Launcher {
   /** Restored before each restart, in case a killed program leaves echo off. Empty if they could not be read. */
   #terminalModes: string | undefined;
 
-  private constructor(interruption: AbortSignal, report: Supervision['report']) {
+  private constructor(
+    interruption: AbortSignal,
+    report: Supervision['report'],
+    keepChildren: boolean,
+  ) {
+    this.#keepChildren = keepChildren;
     this.#interruption = interruption;
     this.#report = report;
   }
 
-  static async open(interruption: AbortSignal, report: Supervision['report']): Promise<Launcher> {
-    const launcher = new Launcher(interruption, report);
+  static async open(
+    interruption: AbortSignal,
+    report: Supervision['report'],
+    { keepChildren = false }: { readonly keepChildren?: boolean | undefined } = {},
+  ): Promise<Launcher> {
+    const launcher = new Launcher(interruption, report, keepChildren);
     await launcher.#signalObserver.sync();
     return launcher;
   }
@@ -52,6 +62,7 @@ export class Launcher {
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
+      keepChildren: this.#keepChildren && !options.isProbe,
       signalObserver: this.#signalObserver,
       watchdog: this.#watchdog,
       onCtrlC: (wasKilledBySigint) => {

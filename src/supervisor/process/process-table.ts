@@ -42,9 +42,13 @@ export function dispositionOf(
   return info.signals.caught & bit ? 'caught' : 'default';
 }
 
-export function isShell({ pid, executable }: ProcessInfo): boolean {
-  const path = executable ?? attempt(() => readlinkSync(`/proc/${pid}/exe`)) ?? '';
-  return /^-?((a|ba|da|k|mk|z|c|tc|fi)?sh[\d.]*|busybox)( \(deleted\))?$/.test(basename(path));
+/** The file name of the executable. Empty if it is unknown. */
+export function nameOf({ pid, executable }: ProcessInfo): string {
+  return basename(executable ?? attempt(() => readlinkSync(`/proc/${pid}/exe`)) ?? '');
+}
+
+export function isShell(info: ProcessInfo): boolean {
+  return /^-?((a|ba|da|k|mk|z|c|tc|fi)?sh[\d.]*|busybox)( \(deleted\))?$/.test(nameOf(info));
 }
 
 /**

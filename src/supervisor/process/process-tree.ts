@@ -40,6 +40,8 @@ export interface TreeMark {
 export interface TreeRoot extends TreeMark {
   readonly pid: number;
   readonly isGroupLeader: boolean;
+  /** Leaves the descendants out of the tree. */
+  readonly keepChildren?: boolean | undefined;
 }
 
 interface Termination {
@@ -51,6 +53,8 @@ interface Termination {
    * without side effects.
    */
   readonly leavesFirst?: boolean | undefined;
+  /** Called with the descendants that are about to get SIGTERM because their parent has exited. */
+  readonly onOrphans?: ((orphans: readonly ProcessInfo[]) => void) | undefined;
   /** Called when the grace period is over, with the processes that get SIGKILL. */
   readonly onKill?: ((pids: readonly number[]) => void) | undefined;
   /**
@@ -122,7 +126,13 @@ export class ProcessTree {
     return this.#terminated;
   }
 
-  async #terminate({ graceMs, leavesFirst, onKill, onStuck }: Termination): Promise<void> {
+  async #terminate({
+    graceMs,
+    leavesFirst,
+    onOrphans,
+    onKill,
+    onStuck,
+  }: Termination): Promise<void> {
     const killAt = performance.now() + graceMs;
     let reportStuck = onStuck;
     for (let pollMs: number = limits.pollMsMin; ; pollMs *= 1.5) {
@@ -132,7 +142,7 @@ export class ProcessTree {
       const leftMs = killAt - performance.now();
       if (leftMs <= 0) this.#kill(alive, onKill);
       else if (leavesFirst) killLeaves(members);
-      else this.#signalOrphans(alive);
+      else this.#signalOrphans(alive, onOrphans);
       if (leftMs < -limits.stuckMs) {
         if (onStuck === undefined) return;
         reportStuck?.(alive.map(({ pid }) => pid));
@@ -143,10 +153,12 @@ export class ProcessTree {
   }
 
   /** Sends SIGTERM to processes whose parent is outside the tree, including the root. */
-  #signalOrphans(members: readonly ProcessInfo[]): void {
+  #signalOrphans(members: readonly ProcessInfo[], onOrphans: Termination['onOrphans']): void {
     const pids = new Set(members.map(({ pid }) => pid));
     const isNew = ({ pid }: ProcessInfo): boolean => !this.#signaled.has(pid);
     const orphans = members.filter((one) => isNew(one) && !pids.has(one.parent));
+    const descendants = orphans.filter(({ pid }) => Math.abs(pid) !== this.#root.pid);
+    if (descendants.length > 0) onOrphans?.(descendants);
     for (const one of withForegroundCommands(orphans, members).filter(isNew)) {
       this.#signaled.add(one.pid);
       send(one, 'SIGTERM');
@@ -163,7 +175,7 @@ export class ProcessTree {
   #scan(): ProcessInfo[] {
     const table = listProcesses();
     if (table === undefined) return this.#scanWithoutTable();
-    const { pid: rootPid, isGroupLeader, marker, startTimeMin } = this.#root;
+    const { pid: rootPid, isGroupLeader, marker, startTimeMin, keepChildren } = this.#root;
     const known = this.#known;
     const isKnown = ({ pid, startTime }: ProcessInfo): boolean =>
       known ? known.get(pid) === startTime : pid === rootPid && this.#isRootRunning();
@@ -172,8 +184,9 @@ export class ProcessTree {
       isKnown(one) ||
       (isGroupLeader && !isPidReused && one.group === rootPid) ||
       (one.startTime >= startTimeMin && environmentOf(one).includes(marker));
-    const children = Map.groupBy(table, ({ parent }) => parent);
-    const members = new Set(table.filter((one) => one.pid !== process.pid && isMember(one)));
+    const searched = keepChildren ? table.filter(isKnown) : table;
+    const children = Map.groupBy(searched, ({ parent }) => parent);
+    const members = new Set(searched.filter((one) => one.pid !== process.pid && isMember(one)));
     for (const { pid } of members) for (const child of children.get(pid) ?? []) members.add(child);
     this.#known = new Map([...members].map(({ pid, startTime }) => [pid, startTime]));
     return [...members].sort((a, b) => a.startTime - b.startTime);

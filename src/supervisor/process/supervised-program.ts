@@ -1,7 +1,7 @@
 import { onAbort } from '../../shared/async/abort.ts';
 import { childEnvironment } from '../../shared/child-environment.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
-import { findProcess, type ProcessInfo } from './process-table.ts';
+import { findProcess, nameOf, type ProcessInfo } from './process-table.ts';
 import { markEnvironment, ProcessTree } from './process-tree.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalObserver } from './signal-observer.ts';
@@ -33,6 +33,8 @@ export interface ProgramOptions extends ChildOptions {
 export interface Supervision {
   /** The program stays in mokv's process group, and so keeps the controlling terminal. */
   readonly sharesTerminal: boolean;
+  /** Stops only the program, as 0.3 and earlier did. */
+  readonly keepChildren: boolean;
   readonly signalObserver: SignalObserver;
   readonly watchdog: Watchdog;
   /** Called when the program has exited after a Ctrl-C. */
@@ -71,7 +73,8 @@ export class Program {
       this.exited = this.#child.exitCode;
       return;
     }
-    const root = { pid, isGroupLeader, ...mark };
+    const { keepChildren } = supervision;
+    const root = { pid, isGroupLeader: isGroupLeader && !keepChildren, keepChildren, ...mark };
     const graceMs = Math.min(this.#graceMs, options.orphanedMsMax ?? Number.POSITIVE_INFINITY);
     this.#tree = new ProcessTree(root, () => this.isRunning);
     this.exited = this.#supervise(supervision.watchdog.guard({ ...root, graceMs }));
@@ -107,6 +110,14 @@ export class Program {
     await this.#tree?.terminate({
       graceMs: this.#graceMs,
       leavesFirst: isProbe && process.pid === 1,
+      onOrphans: (orphans) => {
+        if (isProbe) return;
+        const names = orphans.map((one) => `${nameOf(one)} (pid ${one.pid})`.trim());
+        report(
+          `sending SIGTERM to processes that the program started: ${names.join(', ')}`,
+          'to leave them running, add --keep-children',
+        );
+      },
       onKill: (pids) => {
         if (isProbe) return;
         report(

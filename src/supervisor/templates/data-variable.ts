@@ -126,6 +126,12 @@ export function adaptEngineToData(liquid: Liquid): void {
   wrapOperators(liquid, ['==', '!='], (run, operands) => run(operands.map(unwrapFalse)));
 }
 
+/** Returns the map whose entries `value.NAME` reads, if there is one. */
+export function toMap(value: unknown): object | undefined {
+  const map = value instanceof ValueAndFolder ? value.toLiquid() : value;
+  return map && Object.getPrototypeOf(map) === Object.prototype ? map : undefined;
+}
+
 export function unwrapFalse(value: unknown): unknown {
   return value === storedFalse ? false : value;
 }

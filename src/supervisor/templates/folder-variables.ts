@@ -99,8 +99,11 @@ class Folder {
   }
 }
 
+export const folderViews = new WeakSet<object>();
+
 function createFolderView(name: string, folder: Folder): object {
   const view = { name };
+  folderViews.add(view);
   const define = (part: string, get: () => object, enumerable = true): void => {
     // Templates can overwrite these built-in variables, e.g. with `{% increment key %}`, so each one needs a setter.
     const set = (value: unknown): object =>

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { Risk } from '../../shared/safety-checks.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import { parseTemplate } from './parse-template.ts';
 import { Budget } from './step-budget.ts';
@@ -59,7 +60,7 @@ function entriesOf(values: Values): Entry[] {
 
 async function render(text: string, values: Values, budget?: Budget) {
   const warnings: string[] = [];
-  const warn = (message: string, hint?: string): void => void warnings.push(`${message} (${hint})`);
+  const warn = ({ message, hint }: Risk): void => void warnings.push(`${message} (${hint})`);
   return { output: await parseTemplate(text, 'in', warn, budget)(entriesOf(values)), warnings };
 }
 
@@ -110,6 +111,10 @@ describe('data', async () => {
     [ifElse('data.nine < data.ten and data.db.port == 5432'), 'y'],
     [ifElse('data.text.version > 9'), 'n'],
     [ifElse('data.none.deeper'), 'n'],
+    [ifElse('data.db and data.db != empty') + ifElse('data.none and data.none != empty'), 'yn'],
+    [ifElse('folder.none.data == empty') + ifElse('folder.db.key == empty'), 'yn'],
+    ['{% for pair in data.db limit: 1 %}{{ pair[0] }}{% endfor %}', 'host'],
+    ['a\n  {%- if true -%}  \n\n  b{% endif %}', 'a\n\n  b'],
     [ifElse('data.db contains "host"') + ifElse('data.db contains "size"'), 'yn'],
     ['{% case data.debug %}{% when false %}off{% endcase %}', 'off'],
     [
@@ -117,7 +122,7 @@ describe('data', async () => {
       'false FALSE false',
     ],
     ['{% for one in data.servers %}{{ one.on | default: true }} {% endfor %}', 'false true '],
-    ['{{ data.none | default: 1 }} {{ data.db.size | default: 1 }}', '1 1'],
+    ['{{ data.none | default: 1 }} {{ data.db["size"] | default: 1 }}', '1 1'],
     ['{{ data.db | json }}', '{"host":"db1","port":5432,"tls":false}'],
     [
       '{{ data.text | json }}',
@@ -194,6 +199,16 @@ describe('warnings', async () => {
     ['{{ folder.db.keys | has: "value", 5432 }}', 'false', 'never equals'],
     ['{{ data.prices | sort | join }}', '10.50 9.50', 'compared as strings'],
     ['{% assign j = key.json | parse_json %}{{ j.tls | default: true }}', 'true', 'allow_false'],
+    [ifElse('data.db.size > 0'), 'n', '{% assign n = data.NAME | size %}'],
+    [ifElse('data.both.size > 0'), 'n', '"size" does not work'],
+    [ifElse('data["db"].size == 0'), 'n', 'write ["size"]'],
+    ['{% assign m = data.db %}{{ m.size | default: 0 }}', '0', '"size" does not work'],
+    [ifElse('key.size > 0'), 'n', '.keys.size'],
+    ['{{ folder.db.key | size }}', '0', '.keys.size'],
+    [ifElse('folder["none"].size > 0'), 'y', '.keys.size'],
+    ['{{ folder.none | size }}', '5', '.keys.size'],
+    [ifElse('data.db.first[0] == "host"'), 'n', 'limit: 1'],
+    ['{{ data.db | first }}', '', 'limit: 1'],
   ])('warns about %j, and keeps its output', async (text, output, warning) => {
     const result = await render(text, settings);
     expect(result).toEqual({ output, warnings: [expect.stringContaining(warning)] });
@@ -211,6 +226,9 @@ describe('warnings', async () => {
     ifElse('key.nine > key.zero'),
     '{% case key.tls %}{% when true, "true", key["files/binary"] %}{% endcase %}',
     '{{ keys | has: "value", "false" }}',
+    ifElse('data.db["size"] or data.db["first"] or key["a.size"] or data.none.size'),
+    ifElse('data.odd.size and data.odd.first and data.servers.first.weight'),
+    '{% assign j = key.json | parse_json %}{{ j.size }}{{ j | size }}{{ folder.none.key | size }}',
     '{{ folder.text.keys | sort: "value" | size }}',
   ])('does not warn about %j', async (text) => {
     expect((await render(text, settings)).warnings).toEqual([]);

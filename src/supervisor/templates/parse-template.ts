@@ -38,7 +38,7 @@ export function parseTemplate(
   }
   const hasOwnData = nodes.some(assignsData);
   const env = childEnvironment({});
-  return async (entries) => {
+  const render: Template = async (entries) => {
     budget.reset();
     const view = createView(entries, budget);
     // If the template assigns its own `data` variable, hide the built-in one so that `data` is nil until the first
@@ -50,6 +50,7 @@ export function parseTemplate(
       throw templateError(path, cause);
     });
   };
+  return (entries) => warnings.during(() => render(entries));
 }
 
 function createEngine(budget: Budget): Liquid {
@@ -113,6 +114,8 @@ function templateError(path: string, cause: unknown): MokvError {
 function hintFor(what: string, cause: unknown): string {
   const original = cause instanceof LiquidError ? cause.originalError : cause;
   if (original instanceof MokvError && original.hint) return original.hint;
+  if (/^undefined variable: .*\.size$/.test(what))
+    return 'a map has no .size: use data.NAME | size, or folder["NAME"].keys.size; for a key named "size", provide a default';
   if (what.startsWith('undefined variable: key.'))
     return 'set the key or provide a default: {{ key["db/port"] | default: 5432 }}';
   if (what.startsWith('undefined variable: data.'))

@@ -1,5 +1,6 @@
 import { isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
-import { unwrapFalse } from './data-variable.ts';
+import { toMap, unwrapFalse } from './data-variable.ts';
+import { folderViews } from './folder-variables.ts';
 
 /**
  * A likely mistake in a template: an expression that is valid Liquid but probably doesn't do what its author intended.
@@ -10,6 +11,8 @@ export interface Pitfall {
    * secret, so warnings include it only if it is a known word such as "false".
    */
   readonly value: unknown;
+  /** Defaults to `template-type`. */
+  readonly check?: 'template-map';
   readonly message: string;
   /** `source` is the variable as written in the template, if known. */
   readonly hint: (source: string | undefined) => string;
@@ -92,6 +95,29 @@ export function findOrderingPitfall(left: unknown, right: unknown): Pitfall | un
     message: 'these numbers are compared as strings, so 10 sorts before 9',
     hint,
   };
+}
+
+/** Checks `value.size` or `value.first`. In standard Liquid, they return a map's entry count and its first entry. */
+export function findPropertyPitfall(value: unknown, name: string): Pitfall | undefined {
+  const map = toMap(value);
+  if (!map || Object.prototype.propertyIsEnumerable.call(map, name)) return undefined;
+  // The objects of `parse_json` do have a size. Only `createMap` hides it.
+  if (name === 'size' && !Object.hasOwn(map, name) && !folderViews.has(map)) return undefined;
+  return mapPitfall(map, name);
+}
+
+/** Checks `value | size` or `value | first`. */
+export function findFilterPitfall(name: string, value: unknown, result: unknown) {
+  const map = toMap(value);
+  const isWrong = map && (folderViews.has(map) || (!result && Object.keys(map).length > 0));
+  return isWrong ? mapPitfall(map, name) : undefined;
+}
+
+function mapPitfall(value: object, name: string): Pitfall {
+  const use = name === 'size' ? '{% assign n = data.NAME | size %}' : 'a loop with limit: 1';
+  const hint = (): string =>
+    `use folder["NAME"].keys.${name} or ${use}; to read a key with that name, write ["${name}"]`;
+  return { value, check: 'template-map', message: `"${name}" does not work on this map`, hint };
 }
 
 function parseNumber(text: string): number {

@@ -14,22 +14,27 @@ import {
   UnlessTag,
   Value,
 } from 'liquidjs';
+import type { Risk } from '../../shared/safety-checks.ts';
 import {
   findEqualityPitfall,
+  findFilterPitfall,
   findOrderingPitfall,
+  findPropertyPitfall,
   findTruthinessPitfall,
   type Pitfall,
   replacedFalse,
 } from './pitfalls.ts';
 import { wrapFilters, wrapOperators, wrapValue } from './wrap-liquid.ts';
 
-export type Warn = (message: string, hint?: string) => void;
+export type Warn = (risk: Risk) => void;
 
 /** Checks a template's conditions for likely mistakes and warns once per expression. It never changes the output. */
 export class Warnings {
   readonly #path: string;
   readonly #warn: Warn;
   readonly #reported = new Set<Value>();
+  /** The findings of the current render. */
+  readonly #found = new Map<Value, Risk>();
   /** The expression being evaluated. Tracked here because operators and filters have no source position. */
   #current: Value | undefined;
 
@@ -48,26 +53,42 @@ export class Warnings {
   observe(node: Node): void {
     for (const value of node.arguments?.() ?? []) {
       if (!(value instanceof Value)) continue;
+      const properties = findSpecialProperties(value);
       wrapValue(value, (run, context) => {
         this.#current = value;
         const result = run();
-        this.#report(findTagPitfall(node, result, context), context);
+        for (const { owner, name } of properties)
+          this.#check(() => findPropertyPitfall(evaluate(owner, context), name), context);
+        this.#check(() => findTagPitfall(node, result, context), context);
         return result;
       });
     }
   }
 
+  /** Reports the findings of a render afterward, because Liquid would wrap an error that `warn` throws. */
+  async during(render: () => Promise<string>): Promise<string> {
+    this.#found.clear();
+    const text = await render();
+    for (const [value, risk] of this.#found) {
+      this.#warn(risk);
+      this.#reported.add(value);
+    }
+    return text;
+  }
+
   #withCheck(find: Check): Parameters<typeof wrapFilters>[2] {
     return (run, operands, context) => {
       const result = run();
-      this.#report(find(operands, result, context), context);
+      this.#check(() => find(operands, result, context), context);
       return result;
     };
   }
 
-  #report(trap: Pitfall | undefined, context: Context): void {
+  #check(find: () => Pitfall | undefined, context: Context): void {
     const value = this.#current;
-    if (!trap || !value || this.#reported.has(value)) return;
+    if (!value || this.#reported.has(value) || this.#found.has(value)) return;
+    const trap = find();
+    if (!trap) return;
     const tokens = value.initial.postfix;
     const sources = tokens
       .filter(TypeGuards.isPropertyAccessToken)
@@ -76,10 +97,25 @@ export class Warnings {
     // Don't warn if the variable appears twice: in `key.a and key.a != "false"`, the first use is a deliberate
     // existence check.
     if (trap.isTruthTest && new Set(sources).size < sources.length) return;
-    this.#reported.add(value);
     const [line] = tokens[0]?.getPosition() ?? [];
-    this.#warn(`${this.#path}:${line}: ${trap.message}`, trap.hint(sources[0]));
+    this.#found.set(value, {
+      check: trap.check ?? 'template-type',
+      message: `${this.#path}:${line}: ${trap.message}`,
+      hint: trap.hint(sources[0]),
+    });
   }
+}
+
+/** Finds each `OWNER.size` and `OWNER.first`. As in standard Liquid, `OWNER["size"]` can only mean a key. */
+function findSpecialProperties({ initial }: Value): { owner: Token; name: string }[] {
+  return initial.postfix.filter(TypeGuards.isPropertyAccessToken).flatMap((token) =>
+    token.props.flatMap((part, index) => {
+      const name = part.getText();
+      if (index === 0 || !TypeGuards.isWordToken(part) || !/^(size|first)$/.test(name)) return [];
+      const owner = new Tokenizer(token.input.slice(token.begin, part.begin - 1)).readValue();
+      return owner ? [{ owner, name }] : [];
+    }),
+  );
 }
 
 type Check = (
@@ -130,6 +166,8 @@ const filterChecks: Readonly<Record<string, Check>> = {
       .map((value, index) => findOrderingPitfall(value, values[index + 1]))
       .find(Boolean);
   },
+  size: ([value], result) => findFilterPitfall('size', value, result),
+  first: ([value], result) => findFilterPitfall('first', value, result),
   default: ([value], result) =>
     value === false && toValue(result) === true ? replacedFalse : undefined,
 };

@@ -132,6 +132,33 @@ describe('a restart', () => {
   });
 });
 
+describe('a daemon', () => {
+  const daemon = 'sleep 100 & echo pid $! >> log';
+
+  it('is named when a restart stops it', async () => {
+    save('job.sh', `#!/bin/sh\n${daemon}\nexec sleep 100\n`);
+    start(`${commands.run()} ./job.sh 2> notes`);
+    await untilStarted();
+    await set('2');
+    await untilStarted(2);
+    expect(pids().map(isAlive)).toEqual([false, true]);
+    expect(readFileSync(join(home, 'notes'), 'utf8')).toContain(`sleep (pid ${pids()[0]})`);
+  });
+
+  it.each(Object.entries(commands))(
+    'outlives mokv %s with --keep-children',
+    async (kind, command) => {
+      save('job.sh', `#!/bin/sh\n${daemon}\necho pid $$ >> log\nexec sleep 100\n`);
+      const program = kind === 'watch' ? "'exec ./job.sh'" : './job.sh';
+      const mokv = start(`${command().replace(' --', ' --keep-children --')} ${program}`);
+      await untilStarted(2);
+      process.kill(mokv.pid, 'SIGTERM');
+      await mokv.exited;
+      expect(pids().map(isAlive)).toEqual([true, false]);
+    },
+  );
+});
+
 describe.each(Object.entries(commands))('mokv %s', (_name, command) => {
   it.each(['process', 'group'])(
     'waits for the step of a script after SIGTERM to its %s',

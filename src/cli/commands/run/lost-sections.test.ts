@@ -6,7 +6,7 @@ import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
 
-it('holds back a change when keys are no longer readable, but not when they are deleted', async () => {
+it('keeps keys that are no longer readable, but not deleted ones, and delivers the others', async () => {
   const home = mkdtempSync(join(tmpdir(), 'mokv-sections-'));
   const [template, output] = [join(home, 'in'), join(home, 'out')];
   writeFileSync(template, '{{ keys | map: "value" | join: "," }}');
@@ -27,13 +27,17 @@ it('holds back a change when keys are no longer readable, but not when they are 
     await expect.poll(read).toBe('live/db/host,live/ui/a,live/ui/b');
     await node.permitReading(['base/', 'live/ui/']);
     await node.kv.set('live/ui/a', 'new');
-    await expect
-      .poll(() => notes.text)
-      .toContain('no longer have permission to read "live/db/host"');
-    expect(read()).toBe('live/db/host,live/ui/a,live/ui/b');
+    await expect.poll(() => notes.text).toContain('no longer readable, such as "live/db/host"');
+    await expect.poll(read).toBe('live/db/host,new,live/ui/b');
     await node.permitReading(['base/', 'live/ui/', 'live/db/']);
     await node.kv.delete('live/ui/b');
     await expect.poll(read).toBe('live/db/host,new');
+    await node.permitReading(['base/']);
+    await node.kv.set('base/z', 'added');
+    await expect.poll(read).toBe('live/db/host,new,added');
+    await node.permitReading(['live/']);
+    await node.kv.set('live/ui/a', 'newer');
+    await expect.poll(read).toBe('live/db/host,newer,added');
   } finally {
     ending.abort('SIGTERM');
     await running;

@@ -16,6 +16,7 @@ import {
   parseWholeNumber,
   repeatable,
 } from '../../framework/arguments/flags.ts';
+import { keepChildrenFlag } from '../../framework/arguments/program-arguments.ts';
 import type { Run } from '../../framework/command-context.ts';
 
 export const runFlags = Object.entries({
@@ -25,12 +26,13 @@ export const runFlags = Object.entries({
       'key prefix to read; repeatable, and later prefixes take precedence',
       repeatable,
     ),
-    flag('--allow-empty', 'continue even if a prefix is or becomes empty'),
+    flag('--allow-empty', 'accept an empty prefix, and drop its last values if it becomes empty'),
     flag(
       '--cache <file>',
       'cache keys in this file as a startup fallback if the cluster is unreachable',
     ),
     flag('--dir <dir>', 'write one file per key instead of setting variables'),
+    flag('--share-dir', 'use --dir even if another mokv run is using it'),
     flag(
       '--template <in:out>',
       'render a Liquid template instead of setting variables; repeatable',
@@ -67,6 +69,7 @@ export const runFlags = Object.entries({
     flag('--once', 'read the keys once instead of watching for changes'),
     durationOption('--settle', 'quiet period to wait for before applying changes', '1s'),
     durationOption('--grace', 'time between SIGTERM and SIGKILL', '5s'),
+    keepChildrenFlag(),
   ],
   'Registration:': [
     flag('--register <key>', 'key to register while the program is healthy'),
@@ -134,6 +137,7 @@ export function toSupervisorOptions(options: Run<RunOptions>['options']) {
     variables: setsVariables(options) ? { keepNames, allowed, skipped } : undefined,
     withholdCredentials,
     dir,
+    shareDir: options.shareDir,
     mode,
     validate: toHook('--validate', options.validate),
     reload: toHook('--reload', options.reload),
@@ -143,6 +147,7 @@ export function toSupervisorOptions(options: Run<RunOptions>['options']) {
     rollout: name ? { name, drainMs, minUptimeMs, startTimeoutMs } : undefined,
     settleMs: options.settle,
     graceMs: options.grace,
+    keepChildren: options.keepChildren,
     ttlMs: options.ttl,
     timeoutMs: options.timeout,
   };
@@ -244,6 +249,7 @@ function checkFlagDependencies(options: RunOptions, hasProgram: boolean): void {
       '--prefix (and --env if --dir or --template is set)',
       prefix && setsVariables(options),
     ],
+    [['shareDir'], '--dir', dir],
     [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],
     [['signal', 'env', 'withholdCredentials'], 'a program after --', hasProgram],
     [['prefix'], 'a program after --, --dir or --template', hasProgram || (dir ?? template)],

@@ -1,81 +1,19 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { chmodSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { logging, runForEachTest } from '../../../../test/support/cli/run-command.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
-const cluster = commandsForEachTest();
-let home: string;
-let stop: (() => Promise<unknown>) | undefined;
+const { cluster, at, save, read, holds, run, start, expectRefusal } = runForEachTest();
 
-beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'mokv-run-'));
-  save('in', '{{ key.a }}');
-  cluster.setKeys({ 'c/a': '1' });
-});
-
-afterEach(async () => {
-  await stop?.();
-  rmSync(home, { recursive: true });
-});
-
-const at = (name: string): string => join(home, name);
-const save = (name: string, text: string | Buffer): void => writeFileSync(at(name), text);
-const read = (name: string): string => (existsSync(at(name)) ? readFileSync(at(name), 'utf8') : '');
 const modeOf = (name: string): number => statSync(at(name)).mode & 0o777;
-const holds = (name: string, text: string) =>
-  expect.poll(() => read(name), { timeout: 20_000 }).toBe(text);
 const isRegistered = (is: boolean) =>
   until(`the key to be there: ${is}`, () => cluster.store.items.has('s/a') === is || undefined);
-
-/** Splits a command line on spaces, honoring single quotes. `~` expands to the test directory. */
-function wordsOf(line: string): string[] {
-  return [...`run ${line}`.matchAll(/'([^']*)'|\S+/g)].map(([word, text = word]) =>
-    text.replaceAll('~', home),
-  );
-}
-
-const run = (line: string) => cluster.run(wordsOf(line));
-
-/** Starts `mokv run` and returns a function that waits for a message on stderr. */
-function start(line: string): (note: string) => Promise<unknown> {
-  const ending = new AbortController();
-  let notes = { text: '' };
-  const ended = cluster.run(wordsOf(line.includes('--settle') ? line : `--settle 20ms ${line}`), {
-    signal: ending.signal,
-    started: ({ stderr }) => {
-      notes = stderr;
-    },
-  });
-  stop = () => {
-    ending.abort('SIGTERM');
-    return ended;
-  };
-  return (note) => until(note, () => notes.text.includes(note) || undefined);
-}
-
-async function expectRefusal(line: string, exit: number, message: string): Promise<void> {
-  expect(await run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });
-}
 
 /** Skips a delay that the supervisor has begun. */
 const skip = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 /** With `--ttl 1s`. */
 const checkIntervalMs = 334;
-
-const logging = "sh -c 'printf $A >> ~/log; exec sleep 100'";
 
 it.each([
   ['-- true', '--prefix or --register'],
@@ -100,7 +38,7 @@ it.each([
   ['--prefix c/ -- ~/in', 'not executable'],
 ])('rejects %s and changes nothing', async (line, message) => {
   await expectRefusal(line, 2, message);
-  expect([readdirSync(home), read('in')]).toEqual([['in'], '{{ key.a }}']);
+  expect([readdirSync(at('.')), read('in')]).toEqual([['in'], '{{ key.a }}']);
 });
 
 describe('variables', () => {
@@ -140,7 +78,7 @@ describe('variables', () => {
     await expectRefusal(
       `--prefix c/ -- ${print}`,
       0,
-      'uppercase: TF_VAR_region -> TF_VAR_REGION\n',
+      'uppercase: TF_VAR_region -> TF_VAR_REGION [renamed-variable]\n',
     );
     expect(read('log')).toBe(',north,,,\n');
     cluster.setKeys({ 'c/ftp_proxy': 'lower', 'c/FTP_PROXY': 'upper' });
@@ -195,7 +133,7 @@ describe('a program', () => {
     cluster.setKeys({ 'c/ld/preload': 'x', 'c/a': '2' });
     await told('not applied: the key "c/ld/preload"');
     for (const key of ['c/a', 'c/ld/preload']) cluster.store.delete(key);
-    await told('not applied: no keys');
+    await told('"c/" is empty; keeping the last values');
     cluster.setKeys({ 'c/a': '3' });
     await told('not applied: --validate');
     cluster.setKeys({ 'c/a': '1' });
@@ -206,12 +144,12 @@ describe('a program', () => {
 
   it('keeps its values when a whole prefix disappears, but may start without it', async () => {
     const told = start(`--prefix c/ --prefix live/ -- ${logging}`);
-    await told('no keys found under "live/"; starting anyway');
+    await told('no keys found under "live/" [empty-prefix]');
     await holds('log', '1');
     cluster.setKeys({ 'live/a': '2' });
     await holds('log', '12');
     cluster.store.delete('live/a');
-    await told('not applied: no keys remain under "live/"');
+    await told('"live/" is empty; keeping the last values [empty-prefix]');
     cluster.setKeys({ 'live/a': '3' });
     await holds('log', '123');
   });
@@ -263,7 +201,7 @@ describe('files', () => {
     }
     expect(['log', 'out', 'd/a'].map(read)).toEqual(['12', '2', '2']);
     expect(['out', 'd/a', 'd'].map(modeOf)).toEqual([0o600, 0o600, 0o700]);
-    expect(readdirSync(home)).toEqual(['d', 'in', 'log', 'out']);
+    expect(readdirSync(at('.'))).toEqual(['d', 'in', 'log', 'out']);
   });
 
   it('are reloaded again after a failure', async () => {
@@ -347,7 +285,7 @@ describe('files', () => {
     async (name) => {
       cluster.setKeys({ [`c/${name}`]: 'x' });
       await expectRefusal('--prefix c/ --once --dir ~/d', 2, 'the key "c/');
-      expect(readdirSync(home)).toEqual(['in']);
+      expect(readdirSync(at('.'))).toEqual(['in']);
     },
   );
 });

@@ -1,4 +1,5 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import type { Risk } from '../../../shared/safety-checks.ts';
 import { CacheFile } from '../../../supervisor/delivery/cache-file.ts';
 import { readTemplates } from '../../../supervisor/delivery/read-templates.ts';
 import { supervise } from '../../../supervisor/supervise.ts';
@@ -8,6 +9,7 @@ import { warnAboutConsumedFlags } from '../../framework/arguments/program-argume
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../framework/exit-codes.ts';
 import { noteWriter, write } from '../../framework/output/output.ts';
+import { warnOrRefuse } from '../../framework/safety.ts';
 import { connectionListeners } from '../shared/keys/connection-listeners.ts';
 import {
   checkOptions,
@@ -46,13 +48,14 @@ Anyone with write access to the prefix controls the program.`,
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options: flags, signal, stdout, stderr } = run;
   checkOptions(flags, words);
-  await warnAboutConsumedFlags(run, words);
+  warnAboutConsumedFlags(run, words);
   const note = noteWriter(run);
-  const templates = await readTemplates(parseTemplateFlag(flags), flags.cache, note);
+  const warn = (risk: Risk): void => warnOrRefuse(run, risk);
+  const templates = await readTemplates(parseTemplateFlag(flags), flags.cache, warn);
   const cache = flags.cache ? await openCache(run, flags.cache) : undefined;
   const options = { ...toSupervisorOptions(flags), words, templates, cache };
   const print = (text: string): Promise<void> => write(stdout, text);
-  const reporter = { note, print, validateOutput: stderr, ...connectionListeners(run) };
+  const reporter = { note, warn, print, validateOutput: stderr, ...connectionListeners(run) };
   const outcome = await withClient(run, (client) =>
     supervise({ client, options, signal, reporter }),
   );

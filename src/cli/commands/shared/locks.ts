@@ -3,6 +3,7 @@ import { peek } from '../../../client/keys/read-keys.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { durationOption } from '../../framework/arguments/flags.ts';
+import type { keepChildrenFlag } from '../../framework/arguments/program-arguments.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { noteWriter } from '../../framework/output/output.ts';
 /**
@@ -33,11 +34,11 @@ interface GuardedProgram {
 
 /** Runs a program while a lock or leadership is held. Returns its exit code once it is safe to release the key. */
 export async function runWhileHeld(
-  run: Run<[typeof queueTtlFlag, typeof graceFlag]>,
+  run: Run<[typeof queueTtlFlag, typeof graceFlag, ReturnType<typeof keepChildrenFlag>]>,
   { words, variables, lost }: GuardedProgram,
 ): Promise<number> {
   const { ttl, grace } = run.options;
-  await using launcher = await Launcher.open(run.signal, noteWriter(run));
+  await using launcher = await Launcher.open(run.signal, noteWriter(run), run.options);
   // If mokv dies, the watchdog kills the program within a third of the TTL. Keep-alives leave at least two thirds of
   // the TTL on the lease, so the program is gone before the lease expires.
   const orphanedMsMax = ttl / 3;

@@ -26,9 +26,11 @@ import {
   selectionFlags,
   watchedRange,
 } from '../../framework/arguments/key-selection.ts';
+import { keepChildrenFlag } from '../../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { ReportedExit } from '../../framework/exit-codes.ts';
 import { noteWriter, printNote, write } from '../../framework/output/output.ts';
+import { warnOrRefuse } from '../../framework/safety.ts';
 import { ChangePrinter } from '../shared/keys/change-printer.ts';
 import { connectionListeners } from '../shared/keys/connection-listeners.ts';
 import { recordFlags, recordFormats } from '../shared/keys/record-printer.ts';
@@ -40,6 +42,7 @@ const flags = [
   flag('--from-rev <n>', 'start watching at this revision', parseWholeNumber),
   flag('--initial', 'print the current keys before any changes').conflicts('fromRev'),
   flag('--exec <command>', 'shell command to run for each change, one at a time'),
+  keepChildrenFlag(),
   flag('--count <n>', 'exit after n changes', parseWholeNumber),
   flag('--idle <duration>', 'exit after this long without a change', parseDuration),
   ...recordFlags,
@@ -82,11 +85,13 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   const range = watchedRange(selection);
   const printer = new ChangePrinter(run);
   await using launcher =
-    options.exec === undefined ? undefined : await Launcher.open(run.signal, noteWriter(run));
+    options.exec === undefined
+      ? undefined
+      : await Launcher.open(run.signal, noteWriter(run), options);
   await withClient(run, async (client, call) => {
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);
-    if (!isUsed && options.match === undefined) await checkPrefix(run, argument);
+    if (!isUsed && options.match === undefined) checkPrefix(run, argument);
     const idle = new IdleTimeout(options.idle, async (signal) => {
       const read = { timeoutMs: options.timeout, signal };
       return (await peek(client, range, read)).revision;
@@ -109,11 +114,12 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
  * Checks whether a prefix that matches no keys was meant as a glob pattern. Throws if the prefix contains `*` and the
  * command is run interactively. Otherwise, a pattern-like prefix only causes a warning.
  */
-async function checkPrefix(run: Run<typeof flags>, argument = ''): Promise<void> {
-  if (argument.includes('*') && isInteractiveRun(run))
-    throw patternAsPrefixError(run, 'watch', argument);
-  const hint = patternHint(run, 'watch', argument);
-  if (hint) await printNote(run, `treating ${quoted(argument)} as a literal prefix`, hint);
+function checkPrefix(run: Run<typeof flags>, argument = ''): void {
+  const error = patternAsPrefixError(run, 'watch', argument);
+  if (argument.includes('*') && isInteractiveRun(run)) throw error;
+  if (patternHint(run, 'watch', argument) === undefined) return;
+  const message = `${quoted(argument)} is a literal prefix, not a pattern`;
+  warnOrRefuse(run, { check: 'literal-wildcard', message, hint: error.hint ?? '' });
 }
 
 interface WatchState {

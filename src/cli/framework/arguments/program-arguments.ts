@@ -1,19 +1,22 @@
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { LocalRun } from '../command-context.ts';
-import { printNote } from '../output/output.ts';
+import { warnOrRefuse } from '../safety.ts';
+import { flag } from './flags.ts';
+
+export function keepChildrenFlag() {
+  return flag('--keep-children', 'stop only the program, not the processes that it started');
+}
 
 /**
  * Warns if mokv consumed a flag meant for the child process. The `--` before the child's command line is optional, but
  * without it mokv parses the -v in `grep -v` as its own flag.
  */
-export async function warnAboutConsumedFlags(
-  run: LocalRun,
-  words: readonly string[],
-): Promise<void> {
+export function warnAboutConsumedFlags(run: LocalRun, words: readonly string[]): void {
   const [program] = words;
   if (program === undefined || run.parsed?.literals !== undefined) return;
   const consumed = run.argv.slice(run.argv.lastIndexOf(program)).find((word) => /^-./.test(word));
   if (consumed === undefined) return;
   const message = `${quoted(consumed)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;
-  await printNote(run, message, 'put -- before the program');
+  const hint = "put mokv's flags first, then -- and the program";
+  warnOrRefuse(run, { check: 'program-argument', message, hint });
 }

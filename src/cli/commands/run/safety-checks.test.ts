@@ -1,0 +1,116 @@
+import { mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { logging, runForEachTest } from '../../../../test/support/cli/run-command.ts';
+import { MokvError } from '../../../shared/errors.ts';
+
+const { cluster, at, save, read, holds, run, start, stop, expectRefusal } = runForEachTest();
+
+describe('an override prefix that becomes empty', () => {
+  const line = '--prefix c/ --prefix live/ --dir ~/d --cache ~/copy';
+  beforeEach(() => cluster.setKeys({ 'live/a': 'live', 'c/b': 'old' }));
+
+  it.each(['', '--strict', '--rolling r --reload true --min-uptime 0'])(
+    'does not hold back the other prefixes: %j',
+    async (flag) => {
+      const told = start(`${line} ${flag}`);
+      await holds('d/a', 'live');
+      cluster.store.delete('live/a');
+      for (const value of ['new', 'newer']) {
+        cluster.setKeys({ 'c/b': value });
+        await holds('d/b', value);
+      }
+      expect(read('d/a')).toBe('live');
+      cluster.setKeys({ 'live/c': 'refilled' });
+      await holds('d/a', '1');
+      await told('no longer keeping old values under "live/"');
+      expect(await stop()).toMatchObject({
+        stderr: expect.not.stringMatching(/empty-prefix.*empty-prefix/s),
+      });
+    },
+  );
+
+  it('keeps the values that were loaded from the cache', async () => {
+    await run(`${line} --once`);
+    cluster.store.delete('live/a');
+    cluster.setKeys({ 'c/b': 'new' });
+    cluster.server.behavior = () => new MokvError('NO_LEADER', 'no leader is known');
+    const told = start(`${line} --timeout 200ms`);
+    await told('using cached keys');
+    cluster.server.behavior = () => 'respond';
+    await holds('d/b', 'new');
+    expect(read('d/a')).toBe('live');
+  });
+});
+
+describe('strict mode', () => {
+  it.each([
+    ['empty-prefix', {}, '--prefix none/', '--allow-empty'],
+    ['shadowed-variable', { 'c/path': 'x' }, '', '--skip-var PATH'],
+    ['renamed-variable', { 'c/dbHost': 'x' }, '', '--keep-names'],
+  ])('refuses to start with %s, unless it is intended', async (check, keys, flags, intent) => {
+    cluster.setKeys(keys);
+    const line = `--strict --prefix c/ ${flags} --env --template ~/in:~/out`;
+    await expectRefusal(`${line} -- true`, 2, `[${check}]`);
+    expect(readdirSync(at('.'))).toEqual(['in']);
+    expect(await run(`${line} ${intent} -- true`)).toMatchObject({ exit: 0, stderr: '' });
+  });
+
+  it('rejects every later update with a risk, and keeps the program running', async () => {
+    save('in', '{% if key.a %}{{ key.a }}{% endif %}');
+    const told = start(`--strict --prefix c/ --env --template ~/in:~/out -- ${logging}`);
+    await holds('log', '1');
+    for (const word of ['false', 'no']) {
+      cluster.setKeys({ 'c/a': word });
+      await told(`not applied: ${at('in')}:1: the string "${word}" is truthy`);
+    }
+    cluster.setKeys({ 'c/a': '2' });
+    await holds('log', '12');
+  });
+});
+
+describe('a directory', () => {
+  const second = '--prefix other/ --once --dir ~/d';
+  const claims = () => readdirSync(at('d')).filter((name) => name.includes('owner'));
+  beforeEach(async () => {
+    cluster.setKeys({ 'other/a': 'other' });
+    start('--prefix c/ --dir ~/d');
+    await holds('d/a', '1');
+  });
+
+  it('is not taken over silently while it is in use', async () => {
+    cluster.setKeys({ 'c/a': '2' });
+    await holds('d/a', '2');
+    await expectRefusal(`${second} --strict`, 2, '[dir-in-use]');
+    expect(read('d/a')).toBe('2');
+    await expectRefusal(second, 0, `(pid ${process.pid})`);
+    expect(read('d/a')).toBe('other');
+    expect(await run(`${second} --strict --share-dir`)).toMatchObject({ exit: 0, stderr: '' });
+    await stop();
+    expect(claims()).toEqual([]);
+  });
+
+  it('is free if its owner has exited, even if the PID was reused', async () => {
+    const [claim = ''] = claims();
+    renameSync(at(`d/${claim}`), at(`d/${claim.replace(/-\w{16}-/, '-0123456789abcdef-')}`));
+    mkdirSync(at(`d/${claim.replace(`${process.pid}`, '99999999')}`));
+    expect(await run(`${second} --strict`)).toMatchObject({ exit: 0, stderr: '' });
+    expect(claims()).toEqual([]);
+  });
+});
+
+it('writes an output with a trailing slash as a file, as 0.3 did', async () => {
+  await expectRefusal('--prefix c/ --once --template ~/in:~/out/', 0, '[folder-as-file]');
+  expect(read('out')).toBe('1');
+});
+
+it.each([
+  ['program-argument', 'lock a true --wait 1s'],
+  ['program-argument', 'elect e -- true'],
+  ['unused-flag', 'elect e --count 1'],
+  ['literal-wildcard', 'watch a*'],
+])('refuses %s in strict mode: %s', async (check, line) => {
+  expect(await cluster.run(line.replace(' ', ' --strict '))).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining(`[${check}]`),
+  });
+});

@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto';
+import { chmod, mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Risk } from '../../shared/safety-checks.ts';
+import { sha256Of } from '../../shared/sha256.ts';
+import { findProcess } from '../process/process-table.ts';
+import type { SupervisorContext } from '../supervisor-context.ts';
+
+/**
+ * A claim is an empty directory that is named like a version of the keys, so programs that skip those skip it too, and
+ * 0.4 and earlier remove it as an old version.
+ */
+export const claimPrefix = '..mokv-owner-';
+
+/** Marks an output directory as in use, and detects another running supervisor that uses it. */
+export class DirectoryClaim {
+  readonly #context: SupervisorContext;
+  #path: string | undefined;
+
+  constructor(context: SupervisorContext) {
+    this.#context = context;
+  }
+
+  /** Only the first call has an effect. A read-only directory stays unmarked. */
+  async take(directory: string, mode: number): Promise<void> {
+    if (this.#path !== undefined) return;
+    const { options, reporter } = this.#context;
+    const own = `${await claimOf(process.pid)}${randomBytes(4).toString('hex')}`;
+    const path = join(directory, own);
+    this.#path = path;
+    // Mark first, so that one of two simultaneous starts sees the other. A single delivery leaves no mark, which would
+    // wake programs that watch the directory.
+    if (!options.once || options.words.length > 0) {
+      await mkdir(path)
+        .then(() => chmod(path, mode))
+        .catch(() => undefined);
+    }
+    for (const name of await readdir(directory)) {
+      if (!name.startsWith(claimPrefix) || name === own) continue;
+      const pid = Number.parseInt(name.slice(claimPrefix.length), 10);
+      const isLive = name.startsWith(await claimOf(pid));
+      if (!isLive) await rmdir(join(directory, name)).catch(() => undefined);
+      else if (!options.shareDir) reporter.warn(inUseRisk(directory, pid));
+    }
+  }
+
+  async release(): Promise<void> {
+    if (this.#path !== undefined) await rmdir(this.#path).catch(() => undefined);
+  }
+}
+
+/** Returns how the claims of the process start. The start time and boot ID tell it from others with the same PID. */
+async function claimOf(pid: number): Promise<string> {
+  const found = findProcess(pid);
+  const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => '');
+  // A process that has exited or cannot be inspected matches no claim.
+  const start = found && found.state !== 'zombie' ? found.startTime : Math.random();
+  return `${claimPrefix}${pid}-${sha256Of(`${boot} ${start}`).slice(0, 16)}-`;
+}
+
+function inUseRisk(directory: string, pid: number): Risk {
+  return {
+    check: 'dir-in-use',
+    message: `another mokv run (pid ${pid}) is using ${directory}, and each would replace the other's files`,
+    hint: 'use a different --dir, or add --share-dir',
+  };
+}

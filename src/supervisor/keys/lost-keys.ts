@@ -1,0 +1,80 @@
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import { describeRisk } from '../../shared/safety-checks.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import type { SupervisorContext } from '../supervisor-context.ts';
+import { type Entry, type Keys, mergeSections, type Section } from './key-entries.ts';
+
+interface Loss {
+  readonly entries: readonly Entry[];
+  readonly reason: string;
+}
+
+/**
+ * Keeps the last values of a prefix that becomes empty or unreadable. The service would otherwise silently fall back to
+ * earlier prefixes or built-in defaults.
+ */
+export class LostKeys {
+  readonly #context: SupervisorContext;
+  /** Why each prefix has its last values. */
+  readonly #reasons = new Map<string, string>();
+
+  constructor(context: SupervisorContext) {
+    this.#context = context;
+  }
+
+  get isAnyKept(): boolean {
+    return this.#reasons.size > 0;
+  }
+
+  /** Returns `after` with the values that it has lost since `before`. */
+  async restore(before: Keys, after: Keys, signal: AbortSignal): Promise<Keys> {
+    const sections: Section[] = [];
+    for (const section of after.sections) {
+      const loss = await this.#findLoss(before, section, signal);
+      this.#report(section, loss);
+      sections.push({ ...section, entries: section.entries.concat(loss?.entries ?? []) });
+    }
+    return mergeSections(after.revision, sections);
+  }
+
+  async #findLoss(before: Keys, section: Section, signal: AbortSignal): Promise<Loss | undefined> {
+    const { client, options } = this.#context;
+    const { prefix, access } = section;
+    const used = before.entries.filter(({ key, name }) => key === prefix + name);
+    // Keys from the cache file have no sections.
+    const last = before.sections.find((one) => one.prefix === prefix)?.entries ?? used;
+    // This applies even with `allowEmpty`, because the prefix is not known to be empty.
+    if (access === 'none') return { entries: last, reason: 'is no longer readable' };
+    if (options.allowEmpty) return undefined;
+    const present = new Set(section.entries.map(({ key }) => key));
+    const call = { timeoutMs: options.timeoutMs, signal };
+    const hidden: Entry[] = [];
+    for (const entry of access === 'some' ? last.filter(({ key }) => !present.has(key)) : []) {
+      const found = await orFailure(client.find(entry.key, call), ['PERMISSION_DENIED']);
+      if (found instanceof MokvError) hidden.push(entry);
+    }
+    if (hidden[0]) {
+      const reason = `has keys that are no longer readable, such as ${quoted(hidden[0].key)}`;
+      return { entries: hidden, reason };
+    }
+    return present.size === 0 && used.length > 0
+      ? { entries: last, reason: 'is empty' }
+      : undefined;
+  }
+
+  /** Never refuses, even in strict mode, which would hold back the changes to the other prefixes. */
+  #report({ prefix, access }: Section, loss: Loss | undefined): void {
+    const { note } = this.#context.reporter;
+    if (loss?.reason === this.#reasons.get(prefix)) return;
+    if (loss === undefined) {
+      this.#reasons.delete(prefix);
+      note(`no longer keeping old values under ${quoted(prefix)}`);
+      return;
+    }
+    this.#reasons.set(prefix, loss.reason);
+    const message = `the prefix ${quoted(prefix)} ${loss.reason}; keeping the last values`;
+    const hint = `to drop them, restart mokv run ${access === 'none' ? 'without this prefix' : 'with --allow-empty'}`;
+    note(describeRisk({ check: 'empty-prefix', message, hint }), hint);
+  }
+}
