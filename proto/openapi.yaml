@@ -65,8 +65,9 @@ paths:
                 type: string
                 description: >-
                   The data of an unnamed event is a Change, and the data of an `error` event is a Failure. With
-                  `Accept: text/event-stream`, `progress` events carry a Progress, and an `error` event replaces the
-                  statuses 429 and 503.
+                  `Accept: text/event-stream` and `Cache-Control: no-cache`, `progress` events carry a Progress, and an
+                  `error` event replaces the statuses 429 and 503. With only the first header, `progress` events have
+                  empty data, and a `once` watch is not affected.
         "304": { $ref: "#/components/responses/NotModifiedResponse" }
         "404": { $ref: "#/components/responses/NotFoundResponse" }
         "410": { $ref: "#/components/responses/CompactedResponse" }

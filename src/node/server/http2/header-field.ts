@@ -30,6 +30,7 @@ export interface HeaderField {
 /** Headers used only by non-gRPC requests. */
 const plainHeaders = [
   'accept',
+  'cache-control',
   'content-encoding',
   'content-range',
   'expect',

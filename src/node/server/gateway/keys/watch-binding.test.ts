@@ -6,7 +6,8 @@ import { TestServer } from '../../../../../test/support/server/test-server.ts';
 import { stallProofClockForFile } from '../../../../../test/support/stall-proof-clock.ts';
 import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 
-const eventSource = { accept: 'text/event-stream' };
+const script = { accept: 'text/event-stream' };
+const eventSource = { ...script, 'cache-control': 'no-cache' };
 /** Just under the default read timeout of httpx. */
 const silenceMs = 4900;
 
@@ -60,9 +61,22 @@ describe.each(httpVersions)('a watch over %s', (version) => {
     expect(await stream.whole).toMatch(/\n\nid: 3\ndata: {"type":"set".*\n\n$/);
   });
 
+  it("sends only the change to a script's `once` watch", async () => {
+    const stream = await watch('a?watch&once', script);
+    await expect.poll(() => stream.text).toBe(': keep-alive\nid: 1\n\n');
+    server.node.put('a', 'new');
+    expect(await stream.whole).toMatch(/^: keep-alive\nid: 1\n\nid: 2\ndata: {"type":"set".*\n\n$/);
+  });
+
+  it('sends progress events with empty data to a client that may be a script', async () => {
+    const stream = await watch('a?watch', script);
+    await expect.poll(() => stream.text).toBe(': keep-alive\nid: 1\nevent: progress\ndata\n\n');
+  });
+
   it('names its charset, except to an EventSource', async () => {
     for (const [headers, type] of [
       [{}, 'text/event-stream; charset=utf-8'],
+      [script, 'text/event-stream'],
       [eventSource, 'text/event-stream'],
     ] as const) {
       const { request, response } = client.open('GET', '/v1/keys/a?watch&once&after=0', headers);
@@ -78,7 +92,7 @@ describe.each(httpVersions)('a watch over %s', (version) => {
       ['text/*', false],
       ['text/event-stream;q=0', false],
     ] as const) {
-      const { whole } = await watch('a?watch&once&after=0', { accept });
+      const { whole } = await watch('a?watch&once&after=0', { ...eventSource, accept });
       expect((await whole).includes('event: progress'), accept).toBe(hasProgress);
     }
   });
@@ -137,6 +151,8 @@ describe.each(httpVersions)('a watch over %s', (version) => {
     ] as const) {
       Object.assign(server.node, { hasLeader, lagMs: 4000 });
       expect((await watch(target)).status).toBe(503);
+      expect((await watch(`${target}&once`, script)).status).toBe(503);
+      expect((await watch(target, script)).status).toBe(200);
       const { status, whole } = await watch(target, eventSource);
       expect(status).toBe(200);
       expect(await whole).toMatch(new RegExp(`^event: error\ndata: {"error":{"code":"${code}"`));
@@ -146,6 +162,7 @@ describe.each(httpVersions)('a watch over %s', (version) => {
   it('reports a limit as an event only to an EventSource', async () => {
     await Promise.all([watch('a?watch'), watch('a?watch')]);
     expect((await watch('a?watch')).status).toBe(429);
+    expect((await watch('a?watch&once', script)).status).toBe(429);
     const { status, whole } = await watch('a?watch', eventSource);
     expect([status, await whole]).toEqual([200, expect.stringContaining('RESOURCE_EXHAUSTED')]);
   });

@@ -34,11 +34,14 @@ class EventStream {
   readonly fromRevision: number = 0;
   readonly keysOnly: boolean;
   readonly #isOnce: boolean;
-  /**
-   * Whether the client is an EventSource, which needs progress events and never reconnects after a status other than
-   * 200.
-   */
+  readonly #contentType: string;
+  /** Whether the client identifies itself as an EventSource. Scripts also send its Accept header. */
   readonly #isEventSource: boolean;
+  /**
+   * Whether to serve the client like an EventSource, which needs progress events and never reconnects after a status
+   * other than 200. A script's `once` watch needs neither, and expects the change or an error status.
+   */
+  readonly #mayReconnect: boolean;
   /** The last event ID sent. */
   #lastId: string | undefined;
   /** When resuming mid-revision, the ID of the client's last event. Events are skipped up to and including it. */
@@ -50,7 +53,12 @@ class EventStream {
     this.keysOnly = target.flag('keys_only');
     this.#isOnce = target.flag('once');
     this.#isOver = head.method === 'HEAD';
-    this.#isEventSource = head.method === 'GET' && acceptsEventStream(head);
+    const accepts = head.method === 'GET' && acceptsEventStream(head);
+    // An EventSource assumes UTF-8 and may require the exact type. Python's requests defaults to Latin-1.
+    this.#contentType = accepts ? 'text/event-stream' : 'text/event-stream; charset=utf-8';
+    // The HTML standard makes an EventSource bypass caches.
+    this.#isEventSource = accepts && /no-(cache|store)/i.test(head.headers['cache-control'] ?? '');
+    this.#mayReconnect = this.#isEventSource || (accepts && !this.#isOnce);
     // Last-Event-ID takes precedence over the `after` parameter, because a reconnecting client reuses its original URL
     // with an outdated `after`.
     const id = head.headers['last-event-id'] || target.text('after');
@@ -79,30 +87,25 @@ class EventStream {
   toErrorReply(error: MokvError): Reply {
     const rejection = errorReply(error);
     const isRetryable = 'retry-after' in rejection.headers;
-    const isEvent = this.#hasStarted || (this.#isEventSource && isRetryable);
+    const isEvent = this.#hasStarted || (this.#mayReconnect && isRetryable);
     return isEvent ? this.#reply([errorEvent(error)]) : rejection;
   }
 
   /**
    * Returns a keep-alive message, or undefined if none should be sent yet. The first message commits the response to
-   * HTTP status 200, even if the watch then fails to open. Until the watch has opened, only EventSource clients get
-   * keep-alives, since they need status 200 in order to reconnect.
+   * HTTP status 200, even if the watch then fails to open. Until the watch has opened, only clients that need status
+   * 200 in order to reconnect get keep-alives.
    */
   keepAlive(): Reply | undefined {
-    if (!this.#hasStarted && !this.#isEventSource) return undefined;
+    if (!this.#hasStarted && !this.#mayReconnect) return undefined;
     this.#hasStarted = true;
     const text = this.#lastId === undefined ? ': keep-alive\n\n' : this.#position(this.#lastId);
     return this.#reply([text]);
   }
 
-  /**
-   * Builds an event stream reply. The charset is omitted for EventSource clients, which assume UTF-8 and may require an
-   * exact content type. Other clients need it: Python's requests defaults to Latin-1. X-Accel-Buffering stops nginx
-   * from buffering the events.
-   */
+  /** X-Accel-Buffering stops nginx from buffering the events. */
   #reply(body: Reply['body']): Reply {
-    const type = this.#isEventSource ? 'text/event-stream' : 'text/event-stream; charset=utf-8';
-    return reply(200, { 'content-type': type, 'x-accel-buffering': 'no' }, body);
+    return reply(200, { 'content-type': this.#contentType, 'x-accel-buffering': 'no' }, body);
   }
 
   /** Advances an idle watch's resume point, so that it does not fall behind compaction. */
@@ -113,12 +116,13 @@ class EventStream {
   }
 
   /**
-   * Formats a keep-alive message that updates the client's last event ID. EventSource clients also get a `data:` line,
-   * because versions 3 and 4 of the eventsource package ignore an ID without data. Other clients do not, because
-   * scripts treat every `data:` line as a key change.
+   * Formats a keep-alive message that updates the client's last event ID. Versions 3 and 4 of the eventsource package
+   * ignore an ID without data, but scripts treat every `data:` line as a key change. A client that may be either gets
+   * the field name alone, which the standard defines as empty data.
    */
   #position(id: string): string {
-    const event = this.#isEventSource ? `event: progress\ndata: ${jsonText({ id })}\n` : '';
+    const data = this.#isEventSource ? `data: ${jsonText({ id })}` : 'data';
+    const event = this.#mayReconnect ? `event: progress\n${data}\n` : '';
     return `: keep-alive\nid: ${id}\n${event}\n`;
   }
 
