@@ -88,12 +88,25 @@ describe('a grpc-js channel to mokv:///', () => {
     });
   });
 
-  it('fails calls from a user without permissions with PERMISSION_DENIED', async () => {
-    const denied = new MokvError('PERMISSION_DENIED', 'nobody may do nothing');
-    for (const server of servers.cluster.servers) server.behavior = () => denied;
-    await expect(connect().set('a', '1')).rejects.toMatchObject({
-      code: status.PERMISSION_DENIED,
-    });
+  it.each(['PERMISSION_DENIED', 'UNAUTHENTICATED'] as const)(
+    'fails a write with %s, and finds the leader once access is restored',
+    async (code) => {
+      const rejection = new MokvError(code, 'no access');
+      for (const server of servers.cluster.servers) server.behavior = () => rejection;
+      const client = connect();
+      await expect(client.set('a', '1')).rejects.toMatchObject({ code: status[code] });
+      for (const server of servers.cluster.servers) server.behavior = () => 'respond';
+      await until('a write to the leader', () => client.set('a', '2').catch(() => undefined));
+    },
+  );
+
+  it('sends writes to the leader if only another server rejects the credentials', async () => {
+    servers.server(1).behavior = () => new MokvError('PERMISSION_DENIED', 'unknown user');
+    const client = connect(`mokv:///${servers.server(0).endpoint}`);
+    await client.set('a', '1');
+    await until('the follower to be queried', () => callsOf('getServers')[1] || undefined);
+    await client.set('a', '2');
+    expect(callsOf('set')).toEqual([2, 0, 0]);
   });
 
   it('reports why no server can be reached', async () => {

@@ -59,8 +59,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   readonly #channel: experimental.ChannelControlHelper;
   readonly #connections: ServerConnections;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
-  /** Connected servers that did not respond to the last query, e.g. because they are hung. */
-  readonly #unresponsive = new Set<string>();
+  /** Connected servers whose last query failed. */
+  readonly #failures = new Map<string, QueryFailure>();
   #seeds: readonly string[] = [];
   #leader: string | undefined;
   /** When a leader was last reachable. Initially the balancer's creation time. */
@@ -76,7 +76,7 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     this.#connections = new ServerConnections(
       experimental.createChildChannelControlHelper(channel, {
         updateState: (_state, _picker, error) => {
-          this.#lastError = error ?? this.#lastError;
+          if (error !== null) this.#lastError = explainConnectionError(error);
           this.#publish();
           this.#queries.runSoon();
         },
@@ -125,8 +125,9 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     let isFromLeader = false;
     const query = async (server: ReachedServer): Promise<void> => {
       const servers = await listServers(server);
-      this.#recordResponse(server.address, servers !== undefined);
-      if (this.#isClosed || isFromLeader || !servers?.length) return;
+      if (typeof servers === 'string') return void this.#failures.set(server.address, servers);
+      this.#failures.delete(server.address);
+      if (this.#isClosed || isFromLeader || servers.length === 0) return;
       const leader = servers.find(({ isLeader }) => isLeader)?.address;
       isFromLeader = leader === server.address;
       this.#updateMembers(
@@ -135,21 +136,16 @@ export class LeaderBalancer implements experimental.LoadBalancer {
       );
     };
     await Promise.all(reached.map(query));
-    for (const address of this.#unresponsive)
-      if (!reached.some((server) => server.address === address)) this.#unresponsive.delete(address);
+    for (const address of this.#failures.keys())
+      if (!reached.some((server) => server.address === address)) this.#failures.delete(address);
     this.#publish();
     return this.#isLeaderReachable || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
-  }
-
-  #recordResponse(address: string, hasResponded: boolean): void {
-    if (hasResponded) this.#unresponsive.delete(address);
-    else this.#unresponsive.add(address);
   }
 
   /** The servers eligible for calls. Falls back to all connected servers if none is responsive. */
   get #usable(): readonly ReachedServer[] {
     const { reached } = this.#connections;
-    const responsive = reached.filter(({ address }) => !this.#unresponsive.has(address));
+    const responsive = reached.filter(({ address }) => this.#failures.get(address) !== 'timeout');
     return responsive.length > 0 ? responsive : reached;
   }
 
@@ -172,9 +168,12 @@ export class LeaderBalancer implements experimental.LoadBalancer {
 
   /**
    * Whether to send writes through a follower, because a leader exists but this client has been unable to reach it for
-   * too long.
+   * too long, or because no server tells this client who leads. The write then fails with that server's access error,
+   * or is forwarded if it carries its own token.
    */
   get #forwards(): boolean {
+    const failures = this.#usable.map(({ address }) => this.#failures.get(address));
+    if (failures.length > 0 && failures.every((failure) => failure === 'rejected')) return true;
     const waitMs = this.#hasReachedLeader ? limits.electionMs : limits.connectMs;
     return this.#leader !== undefined && performance.now() - this.#leaderReachedAt > waitMs;
   }
@@ -219,18 +218,22 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   }
 }
 
+/** A server that rejects a certificate in the handshake sends no alert, so grpc-js sees only a closed connection. */
+function explainConnectionError(error: string): string {
+  if (!error.includes('Failed to connect (')) return error;
+  return `the server closed the connection, probably because the client certificate is expired or untrusted: ${error}`;
+}
+
 interface ListedServer {
   readonly address: string;
   readonly isLeader: boolean;
 }
 
-/**
- * Fetches the server list from one server. Resolves with an empty list if none is returned, or undefined on timeout.
- */
-function listServers({
-  address,
-  subchannel,
-}: ReachedServer): Promise<readonly ListedServer[] | undefined> {
+/** `rejected`: the channel's credentials are invalid or missing, or grant no permissions at all. */
+type QueryFailure = 'timeout' | 'rejected';
+
+/** Fetches the server list from one server. Resolves with an empty list after any other failure. */
+function listServers({ subchannel }: ReachedServer): Promise<ListedServer[] | QueryFailure> {
   // The insecure credentials are only a placeholder: the channel already has the application's credentials.
   const client = new Client('mokv', credentials.createInsecure(), {
     channelOverride: subchannel.getChannel(),
@@ -243,10 +246,10 @@ function listServers({
       null,
       (error, response) => {
         clearTimeout(timer);
-        // A user who cannot list servers has no permissions at all. Treat this server as the leader, so that calls
-        // reach it and fail with its permission error.
-        if (error?.code === status.PERMISSION_DENIED) resolve([{ address, isLeader: true }]);
-        if (error?.code === status.CANCELLED) resolve(undefined);
+        const code = error?.code;
+        if (code === status.PERMISSION_DENIED || code === status.UNAUTHENTICATED)
+          resolve('rejected');
+        if (code === status.CANCELLED) resolve('timeout');
         resolve(response?.servers.map(listedServer) ?? []);
       },
     );
