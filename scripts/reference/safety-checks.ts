@@ -108,7 +108,19 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   // Clusters
   'separate-rotation': [
     '`cert rotate-ca trust` runs in the former CA directory of a managed cluster',
-    'TODO',
+    '`--offline`',
+  ],
+  'outdated-credentials': [
+    'A `cert rotate-ca` step breaks access files that still work',
+    '`--force`',
+  ],
+  'empty-setting': [
+    'A node creates a cluster while `MOKV_JOIN` or a related setting is empty',
+    'Unset it',
+  ],
+  'second-cluster': [
+    'The join settings of a single-node cluster lead to another cluster',
+    'Remove them, or `--set-aside`',
   ],
 };
 
@@ -138,6 +150,8 @@ nothing, such as \`diff\` or a dry run, and commands that run unattended, such a
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything. Each message ends with the
 code of its check in brackets, and a JSON error has it in \`check\`. The codes are stable.
+
+A node never asks. It logs a warning, or in strict mode exits with code 78 (\`mokv init\` exits with code 2).
 
 ${table(['Code', 'Kind', 'Detects', 'If you mean it'], rows)}
 `;

@@ -50,6 +50,9 @@ export const safetyChecks = {
 
   // Clusters
   'separate-rotation': 'mistake',
+  'outdated-credentials': 'mistake',
+  'empty-setting': 'data-loss',
+  'second-cluster': 'data-loss',
 } as const satisfies Record<string, 'wrong-result' | 'data-loss' | 'mistake'>;
 
 export type SafetyCheck = keyof typeof safetyChecks;
@@ -67,7 +70,8 @@ export function describeRisk({ check, message }: Risk): string {
   return `${message} [${check}]`;
 }
 
-export function refusal(risk: Risk): MokvError {
+/** A node passes CONFIG, so that its supervisor does not restart it. */
+export function refusal(risk: Risk, code: 'USAGE' | 'CONFIG' = 'USAGE'): MokvError {
   const { check, hint } = risk;
-  return new MokvError('USAGE', describeRisk(risk), { hint, metadata: { check } });
+  return new MokvError(code, describeRisk(risk), { hint, metadata: { check } });
 }

@@ -76,6 +76,8 @@ export interface NodeConfig {
   /** Gossip addresses of members to join. */
   readonly startJoinAddresses: readonly HostPort[];
   readonly bootstrap: boolean;
+  /** Whether a safety check stops the node instead of logging a warning. */
+  readonly isStrict?: boolean;
   /** Names of the nodes that bootstrap the cluster together; empty if none are configured. */
   readonly founders: readonly string[];
   /** Name of this pod's Kubernetes StatefulSet, if any. */

@@ -23,7 +23,7 @@ import { localEndpoint } from '../security/managed/managed-directory.ts';
 import { readSigner, wantedHosts } from '../security/managed/own-certificates.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner } from '../storage/node-file.ts';
-import { checkPathsAndAddresses, prepareStart, warnOfEmptyInputs } from './prepare-start.ts';
+import { checkEmptyInputs, checkPathsAndAddresses, prepareStart } from './prepare-start.ts';
 
 export interface InitResult {
   readonly hasNewAuthority: boolean;
@@ -44,7 +44,7 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
   const prepared = { ...loaded, provisionDirectory: isFirstNode ? directory : undefined };
   const hasNewAuthority = !(await exists(join(directory, 'ca.pem')));
   await checkPathsAndAddresses(loaded, log);
-  if (isFirstNode) await warnOfEmptyInputs(loaded, log);
+  if (isFirstNode) await checkEmptyInputs(loaded, log);
   if (!hasNewAuthority) await requireSigner(directory);
   else if (isFirstNode) await prepareStart(prepared, log);
   else throw missingAuthorityError(directory);

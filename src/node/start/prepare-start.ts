@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { describeRisk, type Risk, refusal } from '../../shared/safety-checks.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
@@ -95,21 +96,26 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
     );
   }
   await checkAddresses(loaded, log);
-  if (config.bootstrap) await warnOfEmptyInputs(loaded, log);
+  if (config.bootstrap) await checkEmptyInputs(loaded, log);
 }
 
 /**
  * Call this for a node that bootstraps. An empty variable counts as unset, but is often the output of a command that
  * failed, as in MOKV_JOIN="$(mokv invite -q)".
  */
-export async function warnOfEmptyInputs(
+export async function checkEmptyInputs(
   { config, emptyInputs }: LoadedConfig,
   log: Logger,
 ): Promise<void> {
   if (emptyInputs.length === 0 || (await readDataOwner(config.dataDir)) !== undefined) return;
   const subject = `${emptyInputs.join(', ')} ${emptyInputs.length === 1 ? 'is' : 'are'} empty`;
-  const warning = `${subject}, so this node creates a new cluster; to join an existing cluster instead, stop the node and rerun the command with a value`;
-  log.warn({ warning }, 'creating a new cluster');
+  const risk: Risk = {
+    check: 'empty-setting',
+    message: `${subject}, so this node creates a new cluster`,
+    hint: 'to join an existing cluster, rerun the command with a value; to create one, unset it',
+  };
+  if (config.isStrict) throw refusal(risk, 'CONFIG');
+  log.warn({ warning: `${describeRisk(risk)}; ${risk.hint}` }, 'creating a new cluster');
 }
 
 /** Resolves with the paths of the first-start files, after checking that they can be created. */

@@ -1,16 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
-import { messageOf } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { seedsOf } from '../config/node-config.ts';
 import { probeSeeds, type SeedReport } from '../gossip/probe-seed.ts';
 import { isBootstrapPending } from '../membership/bootstrap.ts';
 import { BlockedGossip } from '../membership/join-checks/blocked-gossip.ts';
 import { diagnoseJoin, diagnosePeer } from '../membership/join-checks/diagnose-join.ts';
-import {
-  SecondClusterError,
-  SecondClusterGuard,
-} from '../membership/join-checks/second-cluster.ts';
+import { SecondClusterGuard } from '../membership/join-checks/second-cluster.ts';
 import type { JoinProblem } from '../membership/join-checks/seed-problems.ts';
 import type { Peer } from '../replica/transport/dial-peer.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
@@ -28,7 +25,8 @@ type ProbeSeeds = (seeds: readonly HostPort[]) => Promise<SeedReport[]>;
 
 /**
  * Starts the checks for mistakes in addresses, ports and join settings. Must run before the node opens its ports, and
- * rejects with CONFIG if the node would serve a second cluster. StatefulSet pods manage their own membership.
+ * in strict mode rejects with CONFIG if the node would serve a second cluster. StatefulSet pods manage their own
+ * membership.
  */
 export async function startJoinChecks(shutdown: Shutdown, parts: NodeParts): Promise<void> {
   const { config, replica, gossip, readiness } = parts;
@@ -72,7 +70,7 @@ function repeatCheck(
 ): () => void {
   const run = (): Promise<void> =>
     check().catch((error: unknown) => {
-      if (error instanceof SecondClusterError) onFailure(error);
+      if (error instanceof MokvError && error.metadata.check === 'second-cluster') onFailure(error);
       else log.debug({ reason: messageOf(error) }, 'join check failed');
     });
   const timer = new Interval(withoutOverlap(run), scaleTimeout(limits.intervalMs, config));

@@ -28,9 +28,13 @@ it.concurrent('a node that ran alone joins only after its data is set aside', as
   await alone.start();
   await alone.end('SIGTERM');
   const stray = tracked(alone.with('--start-join-addrs', `127.0.0.1:${first.ports.gossip}`));
-  const { code, hint } = await startExpectingFailure(stray);
+  await stray.start();
+  await stray.logged('[second-cluster]');
+  await stray.end('SIGTERM');
+  const strict = tracked(stray.with('--strict'));
+  const { code, hint } = await startExpectingFailure(strict);
   expect(code).toBe(78);
-  expect(stray.log).not.toContain('"msg":"serving"');
+  expect(strict.log).not.toContain('"msg":"serving"');
   const joined = tracked(stray.with('--set-aside', /--set-aside (\w+)/.exec(hint)?.[1] ?? ''));
   await joined.start();
   expect((await joined.run(['get', 'a', '--insecure'])).stdout).toBe('real');

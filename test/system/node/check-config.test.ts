@@ -209,6 +209,18 @@ describe('an empty variable or flag', () => {
     });
   });
 
+  it.each([
+    [['init', '--strict'], {}, 2],
+    [['serve', '--strict'], {}, 78],
+    [['serve', '--repl', '--strict'], {}, 78],
+    [check, { MOKV_STRICT: '1' }, 78],
+  ])('stops %j in strict mode', async (words, env, code) => {
+    expect(await run(words, { MOKV_JOIN: '', ...env })).toMatchObject({
+      code,
+      stderr: expect.stringContaining('[empty-setting]'),
+    });
+  });
+
   it('causes no warning if the node has data or does not bootstrap', async () => {
     const env = { MOKV_JOIN: '' };
     expect(await run(check, env, root)).toMatchObject({ code: 0, stderr: '' });

@@ -17,7 +17,7 @@ import { resolveCertDir } from './directory.ts';
 import { rotateCluster, showClusterProgress } from './rotate-cluster.ts';
 import {
   cancelOffline,
-  confirmSeparateRotation,
+  checkSeparateRotation,
   rotateOffline,
   showOfflineProgress,
 } from './rotate-offline.ts';
@@ -112,7 +112,7 @@ async function rotateCa(run: RotateRun, step: RotationCommand | undefined): Prom
   // A single node's own cert-dir is not an offline CA directory, unless it also has other nodes' certificates.
   const isCopy = !managed || (await listNodeDirectories(directory)).length > 0;
   if (step === 'trust' && isCopy && !run.options.offline)
-    await confirmSeparateRotation(run, directory);
+    await checkSeparateRotation(run, directory);
   await rotateOffline(run, directory, step);
   if (managed && step === 'trust') await orFailure(warnAboutAccessFiles(run, directory));
 }

@@ -12,10 +12,12 @@ import {
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
+import type { Risk } from '../../../shared/safety-checks.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { confirmOrWarn } from '../../framework/arguments/confirm.ts';
+import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
+import { checkSafety, warnOrRefuse } from '../../framework/safety.ts';
 import { callEach, throwFailure } from '../shared/call-nodes.ts';
 import { type Member, progressOf, requireReachable, type Survey } from './rotation-members.ts';
 import type { RotateRun } from './rotation-options.ts';
@@ -162,7 +164,7 @@ async function confirmStep(
   survey: Survey,
 ): Promise<void> {
   const { yes, force, input } = run.options;
-  if (step === 'trust' || yes) return;
+  if (step === 'trust' || force) return;
   const [who, lockedOut] = {
     issue: ['whose access files lack the new CA', users] as const,
     drop: ['who are connected with an old certificate', connectedUsers(survey)] as const,
@@ -170,12 +172,15 @@ async function confirmStep(
   }[step];
   // Old tokens have already stopped working at `issue`, unless their clients were given the new CA.
   const atRisk = credentials.filter(({ type }) => step !== 'drop' || type === 'certificate');
-  const files = `${step} breaks the access files that hold these credentials: ${formatCredentials(atRisk)}`;
-  if (lockedOut.length === 0) return atRisk.length > 0 ? confirmOrWarn(run, files) : undefined;
+  const risk: Risk | undefined = atRisk[0] && {
+    check: 'outdated-credentials',
+    message: `${step} breaks the access files that hold these credentials: ${formatCredentials(atRisk)}`,
+    hint: "replace each file and revoke the old one with 'mokv token revoke ID' or 'mokv cert revoke SERIAL', or pass --force",
+  };
+  if (lockedOut.length === 0) return checkSafety(run, risk);
+  warnOrRefuse(run, risk);
   const effect = `${step} would lock out users ${who}: ${formatUsers(lockedOut)}`;
-  if (atRisk.length > 0) await printWarning(run, files);
-  // Scripts rely on --force to continue here too.
-  if (force || (run.stdin.isTTY && input)) return confirmOrWarn(run, effect);
+  if (yes || (run.stdin.isTTY && input)) return confirm(run, `${effect}. Continue?`);
   throw new MokvError('USAGE', effect, {
     hint:
       step === canceled

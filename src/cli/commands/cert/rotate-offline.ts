@@ -22,9 +22,9 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import { confirmOrWarn } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { printResult } from '../../framework/output/output.ts';
+import { checkSafety } from '../../framework/safety.ts';
 import { type RotateRun, withDefaultIdentity } from './rotation-options.ts';
 import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
 
@@ -87,16 +87,16 @@ export async function cancelOffline(run: RotateRun, directory: string): Promise<
 }
 
 /** Detects the former CA directory of a cluster whose members have since taken over the CA. */
-export async function confirmSeparateRotation(run: RotateRun, directory: string): Promise<void> {
+export async function checkSeparateRotation(run: RotateRun, directory: string): Promise<void> {
   const status = await orFailure(readManagedRotation(run, directory));
   if (status === undefined || status instanceof MokvError) return;
   const trusted = await readCertificates(authorityPaths(directory).certificate);
   if (!trusted.some(({ fingerprint256 }) => fingerprint256 === status.signerFingerprint)) return;
-  await confirmOrWarn(
-    run,
-    `${status.nodeId} manages this CA itself, but this starts a separate rotation in ${directory} that the cluster will not follow; ` +
-      "to rotate the cluster's CA, run the command on a member, and undo this one with 'mokv cert rotate-ca cancel'",
-  );
+  await checkSafety(run, {
+    check: 'separate-rotation',
+    message: `${status.nodeId} manages this CA itself, so this starts a separate rotation in ${directory} that the cluster will not follow`,
+    hint: "to rotate the cluster's CA, run the command on a member; to change only this directory, pass --offline ('mokv cert rotate-ca cancel' undoes it)",
+  });
 }
 
 /** Only a managed node answers. Resolves with undefined if no cluster is selected. */

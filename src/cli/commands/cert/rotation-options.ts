@@ -7,7 +7,10 @@ import { dirFlag } from './directory.ts';
 
 export const rotateFlags = [
   dirFlag,
-  flag('--force', 'skip unreachable members; offline, skip checking the nodes'),
+  flag(
+    '--force',
+    'skip unreachable members and access file checks; offline, skip checking the nodes',
+  ),
   flag('--offline', 'change only the local files, even on a managed node'),
   ...confirmFlags,
 ];

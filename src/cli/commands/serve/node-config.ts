@@ -2,15 +2,15 @@ import { hostname } from 'node:os';
 import type { ConfigInput } from '../../../node/config/config-source.ts';
 import { type LoadedConfig, loadConfig } from '../../../node/config/load-config.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
-import { configVariables, workingDirectory } from '../../framework/environment.ts';
+import { configVariables, isStrict, workingDirectory } from '../../framework/environment.ts';
 
 /** The node configuration from these flags, the environment and the configuration file. */
-export function loadNodeConfig(
+export async function loadNodeConfig(
   { environment }: CommandContext,
   flags: ConfigInput['flags'],
   managedFile?: ConfigInput['managedFile'],
 ): Promise<LoadedConfig> {
-  return loadConfig({
+  const loaded = await loadConfig({
     flags,
     env: configVariables(),
     home: environment.home,
@@ -19,4 +19,5 @@ export function loadNodeConfig(
     canBeManaged: true,
     managedFile,
   });
+  return { ...loaded, config: { ...loaded.config, isStrict: isStrict(environment) } };
 }

@@ -8,7 +8,6 @@ import { MokvError } from '../../../shared/errors.ts';
 import { escapeBytes } from '../../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun } from '../command-context.ts';
 import { colorLevel, loadChalk } from '../output/color.ts';
-import { printWarning } from '../output/output.ts';
 import { flag, type OptionsOf } from './flags.ts';
 
 export const confirmFlags = [
@@ -49,17 +48,6 @@ export async function confirm(
       ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
       : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
-}
-
-/** For a risk that 0.4 and earlier did not detect: asks at a terminal, and only warns in a script. */
-export function confirmOrWarn(
-  run: LocalRun<ConfirmOptions & AddressOptions>,
-  risk: string,
-): Promise<void> {
-  const { yes, input } = run.options;
-  return run.stdin.isTTY && input && !yes
-    ? confirm(run, `${risk}. Continue?`)
-    : printWarning(run, risk);
 }
 
 async function productionPrompt(run: LocalRun, name: string): Promise<string> {

@@ -32,6 +32,7 @@ async function start({
   port = 8401,
   servers = ['n2'],
   isRecovered = false,
+  isStrict = true,
 } = {}): Promise<SecondClusterGuard> {
   const guard = new SecondClusterGuard({
     config: {
@@ -40,6 +41,7 @@ async function start({
       advertised: advertisedAt('192.0.2.2'),
       startJoinAddresses: port ? [{ host: 'n1', port }] : [],
       bootstrap: false,
+      isStrict,
       founders: [],
     },
     isRecovered,
@@ -71,9 +73,15 @@ it.each([
   ['a larger cluster, even if it is listed first', [selfReport, pair]],
   ['another gossip key', [faultReport('otherKey')]],
   ['an RPC port', [faultReport('rpcPort')]],
-])('refuses every start while new seeds lead to %s', async (_, found) => {
+])('in strict mode, refuses every start while new seeds lead to %s', async (_, found) => {
   reports = found;
   await expect(start()).rejects.toMatchObject(refusal);
+  await expect(start()).rejects.toMatchObject(refusal);
+});
+
+it('only raises an alarm unless it is strict, and does not accept the seeds', async () => {
+  reports = [pair];
+  expect(await alarmsOf(await start({ isStrict: false }))).toBe(1);
   await expect(start()).rejects.toMatchObject(refusal);
 });
 

@@ -1,9 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unusedCluster } from '../../../shared/cluster/cluster-identity.ts';
-import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
+import { ignoreMokvError } from '../../../shared/errors.ts';
 import { readSmallText } from '../../../shared/files/small-file.ts';
 import { formatHostPort, type HostPort } from '../../../shared/net/host-port.ts';
+import { describeRisk, refusal } from '../../../shared/safety-checks.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { SeedReport, SeenMember } from '../../gossip/probe-seed.ts';
 import { gossipTags } from '../../gossip/tags.ts';
@@ -16,10 +17,19 @@ import { asidePath } from '../../storage/set-aside.ts';
 import { hasClusterData } from '../reconcile-steps.ts';
 import { findSeedProblem, isAbsence, type JoinProblem } from './seed-problems.ts';
 
+const cannotJoin =
+  'this node already has its own cluster, and will not join another through start-join-addrs';
+
 export interface SecondClusterOptions {
   readonly config: Pick<
     NodeConfig,
-    'nodeName' | 'dataDir' | 'advertised' | 'startJoinAddresses' | 'founders' | 'bootstrap'
+    | 'nodeName'
+    | 'dataDir'
+    | 'advertised'
+    | 'startJoinAddresses'
+    | 'founders'
+    | 'bootstrap'
+    | 'isStrict'
   >;
   /** Whether the cluster comes from a recovery or restore, so that its former members may still be running. */
   readonly isRecovered: boolean;
@@ -40,6 +50,7 @@ interface Conflict extends JoinProblem {
  *
  * Such a node can look just like a legitimate first node with a stray node among its seeds, which must keep serving. The
  * join settings that it last accepted tell them apart: with unchanged settings, a conflict only raises an alarm.
+ * With new settings, it also logs a warning or, in strict mode, stops the node.
  */
 export class SecondClusterGuard {
   readonly #options: SecondClusterOptions;
@@ -49,6 +60,7 @@ export class SecondClusterGuard {
   #mayStop = false;
   /** Whether the node ran without join settings before. Its new ones are accepted only once it has a peer. */
   #isJoiner = false;
+  #hasWarned = false;
 
   constructor(options: SecondClusterOptions) {
     const { dataDir, startJoinAddresses, founders } = options.config;
@@ -66,7 +78,7 @@ export class SecondClusterGuard {
     const reports = this.#mayStop ? await this.#checkNewSettings() : [];
     const isFirstNode = config.bootstrap || this.#isListedFirst(reports);
     this.#isJoiner = this.#mayStop && accepted === '' && !isFirstNode;
-    if (!this.#isJoiner) await this.#acceptSettings();
+    if (!this.#isJoiner && !this.#hasWarned) await this.#acceptSettings();
   }
 
   /** Covers seeds that come up later. Rejects with CONFIG if the node must stop. */
@@ -75,14 +87,13 @@ export class SecondClusterGuard {
     const reports = this.#isAlone() ? await probeSeeds(config.startJoinAddresses) : [];
     if (!this.#isAlone()) {
       this.#mayStop = false;
-      if (this.#isJoiner) await this.#acceptSettings();
+      if (this.#isJoiner || this.#hasWarned) await this.#acceptSettings();
       return alarms.set('second-cluster', []);
     }
     const conflict = this.#findConflict(reports);
-    if (conflict && this.#isJoiner) throw new SecondClusterError(conflict);
-    if (conflict?.isOutranked && this.#mayStop) {
-      await rm(this.#path, { force: true });
-      throw new SecondClusterError(conflict);
+    if (conflict && (this.#isJoiner || (conflict.isOutranked && this.#mayStop))) {
+      if (!this.#isJoiner) await rm(this.#path, { force: true });
+      this.#warnOrStop(conflict);
     }
     const problem = conflict ?? (this.#isJoiner ? this.#explainSeeds(reports) : undefined);
     alarms.set(
@@ -91,8 +102,17 @@ export class SecondClusterGuard {
     );
   }
 
+  #warnOrStop({ reason: message, hint }: Conflict): void {
+    const { config, log } = this.#options;
+    const risk = { check: 'second-cluster', message, hint } as const;
+    if (config.isStrict) throw refusal(risk, 'CONFIG');
+    if (!this.#hasWarned) log.warn({ reason: describeRisk(risk), hint }, cannotJoin);
+    this.#hasWarned = true;
+  }
+
   async #acceptSettings(): Promise<void> {
     this.#isJoiner = false;
+    this.#hasWarned = false;
     // Without the file, the next start only repeats the check.
     await writeDataFile(this.#path, this.#settings).catch(ignoreMokvError);
   }
@@ -101,14 +121,9 @@ export class SecondClusterGuard {
     const { config, log, probeSeeds } = this.#options;
     const reports = await probeSeeds(config.startJoinAddresses);
     const conflict = this.#findConflict(reports);
-    if (conflict && (conflict.isOutranked || !this.#winsTie(reports)))
-      throw new SecondClusterError(conflict);
     const problem = conflict ?? findSeedProblem(reports);
-    if (problem === undefined) return reports;
-    log.warn(
-      { reason: problem.reason, hint: this.#hint() },
-      'this node already has its own cluster, and will not join another through start-join-addrs',
-    );
+    if (conflict && (conflict.isOutranked || !this.#winsTie(reports))) this.#warnOrStop(conflict);
+    else if (problem) log.warn({ reason: problem.reason, hint: this.#hint() }, cannotJoin);
     return reports;
   }
 
@@ -187,11 +202,5 @@ export class SecondClusterGuard {
       ...(furtherFix ? [`also ${furtherFix}`] : []),
       'to keep this cluster instead, remove the other node from start-join-addrs and founders',
     ].join('; ');
-  }
-}
-
-export class SecondClusterError extends MokvError {
-  constructor({ reason, hint }: JoinProblem) {
-    super('CONFIG', reason, { hint });
   }
 }
