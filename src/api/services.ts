@@ -141,6 +141,11 @@ export const accessService = {
     mokv.v1.RemoveSubjectRequest,
     mokv.v1.SubjectResponse,
   ),
+  removeSubjectKeepingCertificates: method(
+    '/mokv.v1.Access/RemoveSubjectKeepingCertificates',
+    mokv.v1.RemoveSubjectRequest,
+    mokv.v1.SubjectResponse,
+  ),
   setTokenAuth: method(
     '/mokv.v1.Access/SetTokenAuth',
     mokv.v1.SetTokenAuthRequest,

@@ -1,12 +1,14 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-type Feature = Method | 'subjects' | 'revocation' | 'tokenSwitch' | 'invitations';
+type Feature =
+  Method | 'subjects' | 'revocation' | 'tokenSwitch' | 'invitations' | 'keepCertificates';
 
 const unsupportedMessages: Partial<Record<Feature, string>> = {
   tokenSwitch: 'the server version enables tokens only through the client-auth setting',
   subjects: 'the server version does not support users, roles or tokens',
   revocation: 'the server version does not support revoking certificates',
+  keepCertificates: 'the server version has no option to keep certificates; nothing was removed',
   sessions: "the leader's version does not support listing sessions",
   invitations: 'the server version does not support invitations',
   increment: 'the server version does not support increments',

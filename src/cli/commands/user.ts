@@ -1,6 +1,10 @@
 import { createInterface } from 'node:readline';
 import type { SubjectChange } from '../../client/administration/access-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import { formatTime } from '../../shared/text/quantity.ts';
+import { confirmFlags } from '../framework/arguments/confirm.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { readDocument } from '../framework/arguments/read-input.ts';
 import {
@@ -9,10 +13,11 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../framework/command-context.ts';
-import { printNote } from '../framework/output/output.ts';
+import { noteWriter, printNote } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
 import { issueFlags } from './shared/users/credential-flags.ts';
 import { issueFile, printIssued, rejectAccessFileFlags } from './shared/users/issue-file.ts';
+import { removedUserSchema, removeSubject } from './shared/users/remove-subject.ts';
 import {
   buildGrant,
   changeSubject,
@@ -30,6 +35,11 @@ const addFlags = [...permissionFlags('user'), ...issueFlags];
 
 const example = 'mokv user add bob --read config/prod/ --write jobs/ --out bob.mokv';
 
+const removeFlags = [
+  flag('--keep-certificates', 'let the certificates work again if the name is added again'),
+  ...confirmFlags,
+];
+
 const passwdFlags = [flag('--remove', "remove the user's password")];
 
 export const command: GroupDeclaration = {
@@ -44,6 +54,15 @@ export const command: GroupDeclaration = {
       flags: addFlags,
       schema: schemaWithFile,
       action: addUser,
+    }),
+    remove: defineCommand({
+      ...shared.remove,
+      sentence: 'Remove a user, revoke its certificates and tokens, and close its connections.',
+      notes:
+        "Older versions did not revoke certificates. Before reusing the name of a user\nthat they removed, run 'mokv cert revoke --user NAME --force'.",
+      flags: removeFlags,
+      schema: removedUserSchema,
+      action: (run, name: string) => removeSubject(run, 'user', name),
     }),
     issue: defineCommand({
       sentence: 'Issue a new access file for a user; existing files remain valid.',
@@ -83,14 +102,30 @@ async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
     );
   }
   const change = { name, add: true, ...buildGrant(run.options) };
-  if (run.options.out !== undefined) return changeWithFile(run, change);
-  rejectAccessFileFlags(run.options, ['credential', 'ttl', 'dir']);
-  await changeSubject(run, change);
-  if (run.stderr.isTTY)
+  const hasFile = run.options.out !== undefined;
+  if (!hasFile) rejectAccessFileFlags(run.options, ['credential', 'ttl', 'dir']);
+  await (hasFile ? changeWithFile(run, change) : changeSubject(run, change));
+  await warnIfRevoked(run, name);
+  if (!hasFile && run.stderr.isTTY)
     await printNote(
       run,
       `to issue credentials for ${name}: mokv user issue ${name} --out ${name}.mokv`,
     );
+}
+
+/** Warns even with --quiet: in release 0.3, adding a removed user again made its certificates work again. */
+async function warnIfRevoked(run: Run, name: string): Promise<void> {
+  const list = await orFailure(withClient(run, ({ access }, call) => access.listRevocations(call)));
+  // The user has been added, and older servers revoke nothing.
+  if (list instanceof MokvError) return;
+  const revokedMs = list.revocations.find(
+    ({ user, serial }) => user === name && !serial,
+  )?.revokedMs;
+  if (!revokedMs) return;
+  noteWriter(run)(
+    `the certificates and access files issued to ${name} before ${formatTime(revokedMs)} remain revoked`,
+    `replace them with 'mokv user issue ${name} --out FILE'; to reset a user without revoking them, use 'mokv user remove ${name} --keep-certificates'`,
+  );
 }
 
 async function changeWithFile(run: Run<typeof issueFlags>, change: SubjectChange): Promise<void> {

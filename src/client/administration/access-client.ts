@@ -260,15 +260,23 @@ export class AccessClient {
     );
   }
 
-  /** Removes a user or role and resolves with its last state. */
+  /**
+   * Removes a user or role and resolves with its last state. Also revokes the user's certificates, unless
+   * `keepCertificates` is set, which lets them work again if the name is added again.
+   */
   async removeSubject(
-    subject: Pick<SubjectChange, 'name' | 'isRole'>,
+    subject: Pick<SubjectChange, 'name' | 'isRole'> & { readonly keepCertificates?: boolean },
     options: CallOptions = {},
   ): Promise<mokv.v1.SubjectResponse> {
-    checkFields('the subject', subject, { name: isText, isRole: isBoolean });
+    const checks = { name: isText, isRole: isBoolean, keepCertificates: isBoolean };
+    checkFields('the subject', subject, checks);
+    const keeps = subject.keepCertificates;
+    const method = accessService[keeps ? 'removeSubjectKeepingCertificates' : 'removeSubject'];
     return this.#calls
-      .unary(accessService.removeSubject, subject, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported);
+      .unary(method, subject, callKinds.subjectChange, options)
+      .catch((error: unknown) => {
+        throw explainUnsupported(error, keeps ? 'keepCertificates' : 'subjects');
+      });
   }
 
   /**

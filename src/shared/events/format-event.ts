@@ -113,6 +113,7 @@ function formatAction(action: AdminAction): string | undefined {
     ChangeSubject: `${isNew ? 'create' : 'change'} ${subject}`,
     IssueCertificate: `issue a certificate for ${isNew ? 'the new ' : ''}${subject}`,
     RemoveSubject: `remove ${subject}`,
+    RemoveSubjectKeepingCertificates: `remove ${subject} without revoking its certificates`,
     SetTokenAuth: `${operation ?? 'switch'} tokens`,
     CreateToken: `create a token for ${subject}`,
     RevokeCertificates: 'request certificate revocation',

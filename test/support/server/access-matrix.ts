@@ -263,6 +263,11 @@ export const matrix = [
   ],
   ['list revocations', [accessService.listRevocations, {}], ofAdmin(ok)],
   ['remove subject', [accessService.removeSubject, { name: 'eve' }], ofAdmin(ok)],
+  [
+    'remove subject keeping certificates',
+    [accessService.removeSubjectKeepingCertificates, { name: 'nobody-else' }],
+    ofAdmin(absent),
+  ],
   ['create invitation', [invitationService.create, { addrs: ['127.0.0.1:9'] }], ofAdmin(ok)],
   ['list invitations', [invitationService.list, {}], ofAdmin(ok)],
   ['revoke invitation', [invitationService.revoke, { id: '0123456789ab' }], ofAdmin(absent)],

@@ -89,6 +89,19 @@ export function planRevocations(
   };
 }
 
+/** Plans revoking a user's unused invitations. */
+export function planInvitationRemoval(
+  { subjects, timeMs }: AccessState,
+  user: string,
+): { readonly trust: TrustChange | undefined; readonly notes: string[] } {
+  const invitations = openInvitations(subjects, [{ user }], timeMs);
+  const removeInvitations = invitations.map(({ serial }) => serial);
+  return {
+    trust: invitations.length > 0 ? { removeInvitations } : undefined,
+    notes: invitations.map(describeRevokedInvitation),
+  };
+}
+
 export function describeRevokedInvitation({ creator }: Invitation): string {
   return `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`;
 }
@@ -147,9 +160,11 @@ export function revokeNamesake(
   const removal = journal.after(0).findLast((wire) => {
     const event = wire.text.includes('RemoveSubject') ? decodeEvent(wire) : undefined;
     if (event?.code !== 'admin' || event.outcome !== 'OK') return false;
-    return methodName(event) === 'RemoveSubject' && event.object.user === user;
+    return methodName(event).startsWith('RemoveSubject') && event.object.user === user;
   });
-  return removal && { revocations: [unrecordedOf(user, removal.timeMs)] };
+  if (removal === undefined || removal.text.includes('RemoveSubjectKeepingCertificates'))
+    return undefined;
+  return { revocations: [unrecordedOf(user, removal.timeMs)] };
 }
 
 /**

@@ -79,6 +79,17 @@ describe('a namesake', () => {
     ]);
   });
 
+  it('can use the certificates that the removal kept, until a removal revokes them', async () => {
+    const certificates = [await server.authority.client('sam'), await addSam()];
+    await call(root, accessService.removeSubjectKeepingCertificates, { name: 'sam' });
+    expect(await getAs(...certificates)).toEqual(['PERMISSION_DENIED', 'PERMISSION_DENIED']);
+    await addSam();
+    expect(await getAs(...certificates)).toEqual([ok, ok]);
+    await call(root, accessService.removeSubject, { name: 'sam' });
+    await addSam();
+    expect(await getAs(...certificates)).toEqual([rejected, rejected]);
+  });
+
   it('of a user who was removed before the upgrade is detected in the journal', async () => {
     const old = await server.authority.client('sam');
     const { path: method } = accessService.removeSubject;

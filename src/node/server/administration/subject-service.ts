@@ -21,9 +21,8 @@ import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
 import {
   auditedRevocations,
-  describeRevokedInvitation,
   laggingMemberWarnings,
-  openInvitations,
+  planInvitationRemoval,
   planRevocations,
   revokeNamesake,
   revokesCaller,
@@ -90,7 +89,13 @@ export function subjectRpcs(
       ...change,
       method: accessService.removeSubject,
       audit: { type: 'admin', objectOf: auditedName },
-      handle: (request, call) => requireService().remove(request, call),
+      handle: (request, call) => requireService().remove(request, 'revoke', call),
+    }),
+    unary({
+      ...change,
+      method: accessService.removeSubjectKeepingCertificates,
+      audit: { type: 'admin', objectOf: auditedName },
+      handle: (request, call) => requireService().remove(request, 'keep', call),
     }),
     unary({
       ...change,
@@ -189,6 +194,7 @@ class SubjectService {
 
   async remove(
     request: mokv.v1.RemoveSubjectRequest,
+    certificates: 'revoke' | 'keep',
     call: ServedCall,
   ): Promise<mokv.v1.ISubjectResponse> {
     const { subject, trust, notes, warnings, isSelf } = await this.#writer.write(call, (state) => {
@@ -202,6 +208,8 @@ class SubjectService {
         isSelf: false,
       };
       if (removed.isRole || !this.#writer.supportsTrust) return removal;
+      if (certificates === 'keep')
+        return { ...removal, ...planInvitationRemoval(state, removed.name) };
       const revocations = userRevocations(state, removed.name);
       if (revokesCaller(state.subjects, revocations, call.identity)) {
         // The writer accepts this only from an administrator in the policy file, who may be the last one.
@@ -261,17 +269,13 @@ class SubjectService {
         hint,
       });
     const { subject, revoked, notes, warnings } = await this.#writer.write(call, (state) => {
-      const { subjects, timeMs } = state;
-      for (const owner of subjects.byName.values()) {
+      for (const owner of state.subjects.byName.values()) {
         const token = owner.tokens.find((one) => one.id === id);
         if (token === undefined) continue;
-        const invitations = openInvitations(subjects, [{ user: owner.name }], timeMs);
-        const removeInvitations = invitations.map(({ serial }) => serial);
         return {
           subject: { ...owner, tokens: owner.tokens.filter((one) => one !== token) },
-          trust: invitations.length > 0 ? { removeInvitations } : undefined,
           revoked: token,
-          notes: invitations.map(describeRevokedInvitation),
+          ...planInvitationRemoval(state, owner.name),
         };
       }
       throw new MokvError('NOT_FOUND', `token ${id} not found`, { hint });

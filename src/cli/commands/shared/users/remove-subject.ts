@@ -28,7 +28,9 @@ const limits = {
 export function removedUserSchema(parts: SchemaParts) {
   const { z } = parts;
   return subjectSchema(parts).extend({
-    certificates_revoked: z.boolean().describe('false until every member supports revocation'),
+    certificates_revoked: z
+      .boolean()
+      .describe('false with --keep-certificates, or until every member supports revocation'),
     leases: z
       .array(z.string())
       .describe("IDs of the user's leases, which remain until they expire"),
@@ -40,22 +42,25 @@ export function removedUserSchema(parts: SchemaParts) {
  * prevent access from being revoked.
  */
 export async function removeSubject(
-  run: Run<ConfirmOptions>,
+  run: Run<ConfirmOptions & { readonly keepCertificates?: boolean | undefined }>,
   kind: Kind,
   name: string,
 ): Promise<void> {
   const isRole = kind === 'role';
+  const { keepCertificates = false } = run.options;
   if (run.stdin.isTTY && !run.options.yes) {
     requireConfirmable(run, `removing a ${kind}`);
     await readSubjects(run, kind, name);
     await confirm(
       run,
-      isRole ? `Remove the role ${name}?` : formatQuestion(name, await readLeases(run, name)),
+      isRole
+        ? `Remove the role ${name}?`
+        : formatQuestion(name, keepCertificates, await readLeases(run, name)),
     );
   }
   const { subject, warnings, certificatesRevoked, revocationSkipped } = await withClient(
     run,
-    ({ access }, call) => access.removeSubject({ name, isRole }, call),
+    ({ access }, call) => access.removeSubject({ name, isRole, keepCertificates }, call),
   );
   const record = subjectRecord(subject);
   const lines = [`OK removed ${name}`, ...fileRuleLines(record)];
@@ -70,7 +75,8 @@ export async function removeSubject(
         leases: leases.map(({ id }) => `${id}`),
       },
     });
-    if (!revocationSkipped) await printRevocationNote(run, name, certificatesRevoked);
+    if (!revocationSkipped && !keepCertificates)
+      await printRevocationNote(run, name, certificatesRevoked);
     if (leases.length > 0) await printNote(run, describeLeases(name, leases), leaseHint(leases));
   }
   await printWarnings(run, warnings);
@@ -95,8 +101,13 @@ async function readLeases(run: Run, user: string): Promise<LeaseInfo[]> {
   return leases.filter(({ owner }) => owner === user);
 }
 
-function formatQuestion(user: string, leases: readonly LeaseInfo[]): string {
-  const question = `Remove the user ${user}, revoke its credentials and cancel its watches?`;
+function formatQuestion(
+  user: string,
+  keepCertificates: boolean,
+  leases: readonly LeaseInfo[],
+): string {
+  const revoked = keepCertificates ? 'tokens' : 'credentials';
+  const question = `Remove the user ${user}, revoke its ${revoked} and cancel its watches?`;
   return leases.length > 0 ? `${describeLeases(user, leases)}.\n${question}` : question;
 }
 

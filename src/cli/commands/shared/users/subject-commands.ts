@@ -13,7 +13,7 @@ import {
   printResult,
 } from '../../../framework/output/output.ts';
 import { noteDueCredentials } from './due-credentials.ts';
-import { removedUserSchema, removeSubject } from './remove-subject.ts';
+import { removeSubject } from './remove-subject.ts';
 import {
   formatPermissions,
   type Kind,
@@ -71,17 +71,10 @@ export function subjectCommands(kind: Kind, example: string) {
     }),
     remove: defineCommand({
       ...named,
-      sentence: isRole
-        ? 'Remove a role that is not assigned to any user.'
-        : 'Remove a user, revoke its certificates and tokens, and close its connections.',
+      sentence: 'Remove a role that is not assigned to any user.',
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
-      ...(!isRole && {
-        notes:
-          "Older versions did not revoke certificates. Before reusing the name of a user\nthat they removed, run 'mokv cert revoke --user NAME --force'.",
-      }),
       flags: confirmFlags,
-      schema: isRole ? subjectSchema : removedUserSchema,
       action: (run, name: string) => removeSubject(run, kind, name),
     }),
     grant: defineCommand({
