@@ -7,27 +7,67 @@ import { freePorts } from '../support/free-port.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { releasedSamples } from '../support/processes/released-build.ts';
 import { runProgram } from '../support/processes/source-program.ts';
-import { comparison, handWrittenValues, typeErrors } from '../support/released/types.ts';
+import {
+  comparison,
+  editedCopy,
+  handWrittenValues,
+  suppliedResults,
+  typeErrors,
+  withLooseMembers,
+  withoutMessages,
+} from '../support/released/types.ts';
 
 const built = (entry: string): string => join(import.meta.dirname, `../../dist/${entry}.d.ts`);
 const programs = (pattern: string): string[] => globSync(pattern, { cwd: releasedSamples }).sort();
 
+/** Releases whose generated messages lack fields that a later release requires. */
+const beforeMessagesWereFrozen = /^(321f01d|1af3074|c18bc58)\//;
+
 describe('the built type declarations', () => {
-  it("compile each release's programs and cover all of its declarations", () => {
-    const files = programs('*/{.,programs}/*.ts').map((file) => join(releasedSamples, file));
-    const comparisons = programs('*/types/*.d.ts').flatMap((file) =>
-      [comparison, handWrittenValues].map((program) =>
-        program(join(releasedSamples, file), built(basename(file, '.d.ts'))),
-      ),
-    );
-    // 0.2.0 programs omit these fields, and 0.3.0 programs rely on them.
-    const client = JSON.stringify(built('client').replace(/d\.ts$/, 'js'));
-    const reader = `import type { MemberRecord } from ${client};
-      (member: MemberRecord): [boolean | null, string | null] => [member.behind, member.commit];`;
-    expect(typeErrors(files, [...comparisons, reader])).toBe('');
+  let directory: string;
+
+  beforeEach(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'mokv-types-'));
   });
 
-  it('fail the comparison if a declaration is removed or narrowed', async ({ onTestFinished }) => {
+  afterEach(() => rm(directory, { recursive: true }));
+
+  it("compile each release's programs and cover all of its declarations", () => {
+    const files = programs('*/{.,programs}/*.ts').map((file) => join(releasedSamples, file));
+    const comparisons = programs('*/types/*.d.ts').flatMap((file) => {
+      const [old, current] = [join(releasedSamples, file), built(basename(file, '.d.ts'))];
+      const results = beforeMessagesWereFrozen.test(file)
+        ? editedCopy(directory, old, withoutMessages)
+        : old;
+      return [
+        comparison(editedCopy(directory, old, withLooseMembers), current),
+        handWrittenValues(old, current),
+        suppliedResults(results, current),
+      ];
+    });
+    const client = JSON.stringify(built('client').replace(/d\.ts$/, 'js'));
+    const members = `import type { KvClient, MemberRecord, MembersView, MemberState, ReportedMember } from ${client};
+      (member: MemberRecord): [boolean | null, string | null] => [member.behind, member.commit];
+      (member: ReportedMember): MemberState => member.state;
+      (view: MembersView): KvClient['cluster']['members'] => async () => view;
+      async ({ cluster }: KvClient, one: MemberRecord) => (await cluster.members()).members.includes(one);`;
+    expect(typeErrors(files, [...comparisons, members])).toBe('');
+  });
+
+  it('fail the comparison if a result gains a required field or loses a variant', () => {
+    const frozen = join(releasedSamples, '20fae4b/types/client.d.ts');
+    const narrowed = editedCopy(directory, built('client'), (text) =>
+      text
+        .replace('readonly state?: any', 'readonly state?: any; readonly zone: string')
+        .replace('interface WhoCanResponse {', '$& total: number;')
+        .replace(" | 'non-voter'", ''),
+    );
+    const errors = typeErrors([], [suppliedResults(frozen, narrowed)]);
+    const paths = ['members()[].members[].zone', 'whoCanAndWhy()[].total', 'members[].raft'];
+    expect(paths.filter((path) => !errors.includes(path))).toEqual([]);
+  });
+
+  it('fail the comparison if a declaration is removed or narrowed', async () => {
     const losses = [
       [/^ *readonly keepTtl\?.*\n/m, '', 'SetOptions.keepTtl'],
       [" | 'notEqual'", '', 'Compare.relation'],
@@ -37,8 +77,6 @@ describe('the built type declarations', () => {
       [' LeaseInfo, ', ' ', "no exported member 'LeaseInfo'"],
       ['export declare function observe', 'declare function observe', "'observe' does not exist"],
     ] as const;
-    const directory = await mkdtemp(join(tmpdir(), 'mokv-types-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
     const lessened = join(directory, 'client.d.ts');
     const whole = readFileSync(built('client'), 'utf8');
     await writeFile(

@@ -4634,7 +4634,7 @@ export namespace mokv {
             public uncoveredHost: string;
 
             /** StatusResponse nodeVersion. */
-            public nodeVersion: string;
+            public nodeVersion?: (string|null);
 
             /** StatusResponse backupCoverage. */
             public backupCoverage?: (mokv.v1.IBackupCoverage|null);
@@ -4643,7 +4643,7 @@ export namespace mokv {
             public auditedPrefixes?: (mokv.v1.IAuditedPrefixes|null);
 
             /** StatusResponse caKeyWarning. */
-            public caKeyWarning: string;
+            public caKeyWarning?: (string|null);
 
             /** StatusResponse rotation. */
             public rotation?: (mokv.v1.IRotationProgress|null);
@@ -8813,7 +8813,7 @@ export namespace mokv {
             public version?: (number|null);
 
             /** GetPolicyResponse membersDiffer. */
-            public membersDiffer: boolean;
+            public membersDiffer?: (boolean|null);
 
             /**
              * Creates a new GetPolicyResponse instance using the specified properties.

@@ -11920,11 +11920,11 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * StatusResponse nodeVersion.
-             * @member {string} nodeVersion
+             * @member {string|null|undefined} nodeVersion
              * @memberof mokv.v1.StatusResponse
              * @instance
              */
-            StatusResponse.prototype.nodeVersion = "";
+            StatusResponse.prototype.nodeVersion = null;
 
             /**
              * StatusResponse backupCoverage.
@@ -11944,11 +11944,11 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * StatusResponse caKeyWarning.
-             * @member {string} caKeyWarning
+             * @member {string|null|undefined} caKeyWarning
              * @memberof mokv.v1.StatusResponse
              * @instance
              */
-            StatusResponse.prototype.caKeyWarning = "";
+            StatusResponse.prototype.caKeyWarning = null;
 
             /**
              * StatusResponse rotation.
@@ -12014,6 +12014,18 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(StatusResponse.prototype, "_managed", {
                 get: $util.oneOfGetter($oneOfFields = ["managed"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_nodeVersion", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeVersion"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_caKeyWarning", {
+                get: $util.oneOfGetter($oneOfFields = ["caKeyWarning"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -23435,11 +23447,11 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * GetPolicyResponse membersDiffer.
-             * @member {boolean} membersDiffer
+             * @member {boolean|null|undefined} membersDiffer
              * @memberof mokv.v1.GetPolicyResponse
              * @instance
              */
-            GetPolicyResponse.prototype.membersDiffer = false;
+            GetPolicyResponse.prototype.membersDiffer = null;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -23447,6 +23459,12 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(GetPolicyResponse.prototype, "_version", {
                 get: $util.oneOfGetter($oneOfFields = ["version"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(GetPolicyResponse.prototype, "_membersDiffer", {
+                get: $util.oneOfGetter($oneOfFields = ["membersDiffer"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 

@@ -6,12 +6,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { withSharedDeadline } from '../connection/call-limits.ts';
 import type { ClusterView } from '../health/cluster-view.ts';
-import {
-  type MemberRecord,
-  memberNotFound,
-  memberRecords,
-  type ReportedMember,
-} from '../health/members.ts';
+import { type MemberRecord, memberNotFound, memberRecords } from '../health/members.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import { fetchClusterView } from './fetch-cluster-view.ts';
@@ -213,7 +208,7 @@ export class ClusterClient {
   /**
    * Lists every node in the Raft configuration or the gossip pool. Details for unreachable nodes come from their peers.
    */
-  async members(options: CallOptions = {}): Promise<MembersView<ReportedMember>> {
+  async members(options: CallOptions = {}): Promise<MembersView> {
     const view = await fetchClusterView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }

@@ -7,8 +7,10 @@ import { keyMismatch } from './gossip-keys.ts';
 import { stateAtLeader, stateOf } from './states.ts';
 
 /**
- * A cluster member, as reported by Raft, gossip and the node itself. Unavailable fields are null. See `ReportedMember`
- * for the exact types of `behind` and `commit`.
+ * A cluster member, as reported by Raft, gossip and the node itself. Unavailable fields are null.
+ *
+ * `behind`, `commit` and `state` are always present. They are optional and untyped because code for older releases
+ * builds records without them, while code for newer ones reads them without checking for undefined.
  */
 export interface MemberRecord {
   readonly id: string;
@@ -25,7 +27,8 @@ export interface MemberRecord {
   readonly applied_index: number | null;
   /** The number of committed entries that the member has not replicated yet. */
   readonly lag: number | null;
-  // biome-ignore lint/suspicious/noExplicitAny: optional in code for release 0.2, but never undefined for release 0.3
+  /** `boolean | null`: whether the member lags by more than a few seconds. Null unless the leader reported it. */
+  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.2 and earlier
   readonly behind?: any;
   /**
    * Milliseconds since the member last responded to the leader. Null for the leader and for members that never
@@ -35,7 +38,8 @@ export interface MemberRecord {
   /** Round-trip time from the node that provided the gossip member list. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
-  // biome-ignore lint/suspicious/noExplicitAny: no other type suits code written for both release 0.2 and release 0.3
+  /** `string | null` */
+  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.2 and earlier
   readonly commit?: any;
   readonly certificate_expiry_ms: number | null;
   /** Whether the member has a leader and is neither behind nor drained. */
@@ -48,27 +52,28 @@ export interface MemberRecord {
    * no problem.
    */
   readonly problem: string | null;
-}
-
-/** A cluster member as returned by the client. */
-export interface ReportedMember extends MemberRecord {
-  /**
-   * Whether the member lags more than a few seconds behind in applying committed entries. Null unless the leader
-   * reported it.
-   */
-  readonly behind: boolean | null;
-  readonly commit: string | null;
-  /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
-  readonly state: MemberState;
+  /** A `MemberState`: `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
+  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.3 and earlier
+  readonly state?: any;
   /** Set for an invited non-voter that is promoted automatically once the cluster can have three voters. */
   readonly awaits_promotion?: true;
+}
+
+/** The name of `MemberRecord` in code for release 0.4. */
+export interface ReportedMember extends MemberRecord {}
+
+/** A `MemberRecord` with exact types, for use within mokv. */
+export interface MemberDetails extends MemberRecord {
+  readonly behind: boolean | null;
+  readonly commit: string | null;
+  readonly state: MemberState;
 }
 
 /**
  * Lists the nodes in the Raft configuration or the gossip pool. Nodes that left the pool are included only if they are
  * still in the configuration.
  */
-export function memberRecords(view: ClusterView): ReportedMember[] {
+export function memberRecords(view: ClusterView): MemberDetails[] {
   const { status, pool } = view;
   const isServer = (name: unknown) => status.servers.some(({ id }) => id === name);
   const nonMembers = (pool?.members ?? []).filter(
@@ -78,7 +83,7 @@ export function memberRecords(view: ClusterView): ReportedMember[] {
   return ids.map((id) => buildMemberRecord(view, id ?? ''));
 }
 
-function buildMemberRecord(view: ClusterView, id: string): ReportedMember {
+function buildMemberRecord(view: ClusterView, id: string): MemberDetails {
   const { status, pool, nodes } = view;
   const server = status.servers.find((one) => one.id === id);
   const member = pool?.members.find(({ name }) => name === id);
@@ -139,7 +144,7 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
 }
 
 /** Maps a member's state to its `problem` value. Scripts match on these strings. */
-function findProblem(view: ClusterView, member: Omit<ReportedMember, 'problem'>): string | null {
+function findProblem(view: ClusterView, member: Omit<MemberDetails, 'problem'>): string | null {
   const { id, raft, state, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
   if (state === 'partitioned') return 'unreachable';

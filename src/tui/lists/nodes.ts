@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterView } from '../../client/health/cluster-view.ts';
-import type { ReportedMember } from '../../client/health/members.ts';
+import type { MemberDetails } from '../../client/health/members.ts';
 import type { MemberState } from '../../shared/cluster/member-state.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import {
@@ -81,7 +81,7 @@ export interface NodeResponses {
 }
 
 export function toNodeRow(
-  member: ReportedMember,
+  member: MemberDetails,
   view: ClusterView,
   responses: NodeResponses | undefined,
 ): Omit<NodeRow, 'condition'> {
@@ -117,7 +117,7 @@ export function toNodeRow(
   };
 }
 
-function findMembershipMismatch(member: ReportedMember, { pool }: ClusterView): NodeRow['ghost'] {
+function findMembershipMismatch(member: MemberDetails, { pool }: ClusterView): NodeRow['ghost'] {
   if (member.raft === null) return 'gossip-only';
   return pool !== undefined && member.gossip === null ? 'raft-only' : undefined;
 }
@@ -128,7 +128,7 @@ function roleOf(role: string | undefined): NodeRow['role'] {
 
 /** Counts the committed entries that the node has not applied or, if it is unreachable, has not replicated. */
 function lagOf(
-  { raft, lag }: ReportedMember,
+  { raft, lag }: MemberDetails,
   { status }: ClusterView,
   own: Status | undefined,
 ): number | undefined {

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
 import { bestStatus, type ClusterView } from '../../client/health/cluster-view.ts';
-import type { ReportedMember } from '../../client/health/members.ts';
+import type { MemberDetails } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
@@ -84,7 +84,7 @@ export function buildClusterState(results: PollResults, nowMs: number): ClusterS
 }
 
 /** Compares node names in natural order, so that n2 sorts before n10. */
-function byName(left: ReportedMember, right: ReportedMember): number {
+function byName(left: MemberDetails, right: MemberDetails): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
 
@@ -110,7 +110,7 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
   return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
-function conditionOf(member: ReportedMember, view: Assessment, results: PollResults): Condition {
+function conditionOf(member: MemberDetails, view: Assessment, results: PollResults): Condition {
   const { id, state, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
@@ -125,7 +125,7 @@ function conditionOf(member: ReportedMember, view: Assessment, results: PollResu
   return { type: 'well', remark: describeHealthy(member, view, results) };
 }
 
-function describeHealthy(member: ReportedMember, view: Assessment, results: PollResults): string {
+function describeHealthy(member: MemberDetails, view: Assessment, results: PollResults): string {
   const { id, raft } = member;
   if (member.awaits_promotion) return promotionNotes(view).join();
   if (raft !== 'leader') return describeDistance(member, view, results) ?? '';
@@ -142,7 +142,7 @@ function describeHealthy(member: ReportedMember, view: Assessment, results: Poll
  * which can explain lag.
  */
 function describeProblem(
-  member: ReportedMember,
+  member: MemberDetails,
   view: Assessment,
   results: PollResults,
 ): string | undefined {
@@ -165,7 +165,7 @@ function describeProblem(
  * and from this client. The gossip RTT alone would flag every member if the node that measured it were itself distant.
  */
 function describeDistance(
-  { id, rtt_ms }: ReportedMember,
+  { id, rtt_ms }: MemberDetails,
   { pool }: ClusterView,
   { nodes }: PollResults,
 ): string | undefined {

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -22,8 +23,7 @@ export function frozenTypes(checkout: string, entry: string): string {
 /** Generates a program that compiles only if every export of `oldFile` has a compatible export in `newFile`. */
 export function comparison(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
-  const named = (kinds: string): string[] =>
-    declarations.match(new RegExp(`(?<=^export (?:declare )?(?:${kinds}) )\\w+`, 'gm')) ?? [];
+  const named = (kinds: string): string[] => exportedNames(declarations, kinds);
   return [
     `import type { Corrected, Lost, Nothing } from ${JSON.stringify(join(import.meta.dirname, 'lost.ts'))};`,
     `import type * as Old from ${imported(oldFile)};`,
@@ -51,18 +51,74 @@ const extendedAfterFirstRelease = [
 export function handWrittenValues(oldFile: string, newFile: string): string {
   const declarations = readFileSync(oldFile, 'utf8');
   const names = listedTypes(declarations)
-    // MembersView contains generated messages, which gain fields as the protocol evolves.
+    // MembersView contains generated messages, which gain fields as the protocol evolves. See `suppliedResults`.
     .filter((name) => name !== 'MembersView')
-    .filter(
-      (name) =>
-        !new RegExp(`class ${name}\\b`).test(declarations) && !needsArgument(declarations, name),
-    )
+    .filter((name) => !isClass(declarations, name) && !needsArgument(declarations, name))
     .filter((name) => !(oldFile.includes('321f01d') && extendedAfterFirstRelease.includes(name)));
   return [
     `import type * as Old from ${imported(oldFile)};`,
     `import type * as New from ${imported(newFile)};`,
     ...names.map((name) => `(value: Old.${name}): New.${name} => value;`),
   ].join('\n');
+}
+
+/**
+ * Generates a program that compiles only if what the old functions and methods returned is still accepted as their
+ * result, as it is in a mock or in a variable whose type is inferred from a call.
+ */
+export function suppliedResults(oldFile: string, newFile: string): string {
+  const declarations = readFileSync(oldFile, 'utf8');
+  const check = (name: string, prefix: string, type = name): string =>
+    `type ${name} = Nothing<Exclude<Narrowed<${prefix}Old.${type}, ${prefix}New.${type}, '${name}'>, Extended>>;`;
+  return [
+    `import type { Extended, Narrowed, Nothing } from ${JSON.stringify(join(import.meta.dirname, 'lost.ts'))};`,
+    `import type * as Old from ${imported(oldFile)};`,
+    `import type * as New from ${imported(newFile)};`,
+    ...new Set(exportedNames(declarations, 'function').map((name) => check(name, 'typeof '))),
+    ...[...listedTypes(declarations), ...exportedNames(declarations, 'class')]
+      .filter((name) => isClass(declarations, name))
+      .map((name) => check(name, '', needsArgument(declarations, name) ? `${name}<object>` : name)),
+  ].join('\n');
+}
+
+/** Releases disagree on whether a member must have these fields, so they are now optional and untyped. */
+export function withLooseMembers(declarations: string): string {
+  return declarations.replaceAll(/^interface (MemberRecord|ReportedMember)\b[^}]*/gm, (fields) =>
+    fields.replaceAll(/ (behind|commit|state): .*/g, ' $1?: any;'),
+  );
+}
+
+/** Ignores generated messages. Up to 0.4.0, each release added required fields to them, which its programs rely on. */
+export function withoutMessages(declarations: string): string {
+  return declarations.replaceAll(/\bmokv\.v1\.[\w.]+/g, 'never');
+}
+
+/** Writes an edited copy of frozen declarations to a new folder in `directory`, and returns its path. */
+export function editedCopy(
+  directory: string,
+  file: string,
+  edit: (text: string) => string,
+): string {
+  const copy = join(mkdtempSync(join(directory, 'copy-')), basename(file));
+  const resolved = readFileSync(file, 'utf8').replaceAll(
+    /(?<=from |import\()['"](mokv|@grpc\/grpc-js)['"]/g,
+    (_, name) =>
+      JSON.stringify(
+        name === 'mokv'
+          ? join(root, 'dist/client.js')
+          : createRequire(import.meta.url).resolve(name),
+      ),
+  );
+  writeFileSync(copy, edit(resolved));
+  return copy;
+}
+
+function exportedNames(declarations: string, kinds: string): string[] {
+  return declarations.match(new RegExp(`(?<=^export (?:declare )?(?:${kinds}) )\\w+`, 'gm')) ?? [];
+}
+
+function isClass(declarations: string, name: string): boolean {
+  return new RegExp(`class ${name}\\b`).test(declarations);
 }
 
 function listedTypes(declarations: string): string[] {

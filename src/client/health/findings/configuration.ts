@@ -50,7 +50,7 @@ function* versionFindings({ members }: HealthContext): Findings {
 
 function* runtimeFindings(facts: HealthContext): Findings {
   const withTls = memberStatuses(facts).filter(([, { certificates }]) => certificates.length > 0);
-  for (const [nodeVersion, nodes] of Map.groupBy(withTls, ([, node]) => node.nodeVersion)) {
+  for (const [nodeVersion, nodes] of Map.groupBy(withTls, ([, node]) => node.nodeVersion ?? '')) {
     const fixed = versionWithoutTlsLeak(nodeVersion);
     if (fixed === undefined) continue;
     const subjects = nodes.map(([id]) => id);

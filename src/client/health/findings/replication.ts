@@ -3,7 +3,7 @@ import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
-import { isEmptyVoter, isVoter, type ReportedMember } from '../members.ts';
+import { isEmptyVoter, isVoter, type MemberDetails } from '../members.ts';
 import { healthyVotersText, promotionNotes, quorumSeverity, speaksForQuorum } from '../quorum.ts';
 import { describeState } from '../states.ts';
 
@@ -33,7 +33,7 @@ export function* memberFindings(facts: HealthContext): Findings {
   }
 }
 
-function explainNonVoter(facts: HealthContext, member: ReportedMember): Omit<Finding, 'severity'> {
+function explainNonVoter(facts: HealthContext, member: MemberDetails): Omit<Finding, 'severity'> {
   const { id, lag } = member;
   if (!member.awaits_promotion) {
     return {
@@ -56,7 +56,7 @@ function explainNonVoter(facts: HealthContext, member: ReportedMember): Omit<Fin
   };
 }
 
-function formatMemberTitle({ id, raft }: ReportedMember): string {
+function formatMemberTitle({ id, raft }: MemberDetails): string {
   return `${id}, ${raft === 'leader' ? 'the' : 'a'} ${raft},`;
 }
 
@@ -65,7 +65,7 @@ type Details = Pick<Finding, 'evidence' | 'fix'> & Partial<Finding>;
 /**
  * Returns the evidence and fix for a member's state, or undefined if the state is fine or covered by another finding.
  */
-function explainState(facts: HealthContext, member: ReportedMember): Details | undefined {
+function explainState(facts: HealthContext, member: MemberDetails): Details | undefined {
   const { id, state, addr, lag, applied_index } = member;
   const { role, commitIndex, leaderId, peers } = facts.status;
   const { lagMs } = peers.find((peer) => peer.id === id) ?? {};
@@ -119,7 +119,7 @@ function explainState(facts: HealthContext, member: ReportedMember): Details | u
 
 function lostMachineFix(
   { status, quorum }: HealthContext,
-  member: ReportedMember,
+  member: MemberDetails,
   remove: string,
 ): string {
   if (isVoter(member) && quorum.voters === 1)
@@ -130,7 +130,7 @@ function lostMachineFix(
 /**
  * Describes an unresponsive member. Includes this client's error, which distinguishes a dead process from a hung one.
  */
-function describeUnresponsive({ status, failures }: HealthContext, member: ReportedMember): string {
+function describeUnresponsive({ status, failures }: HealthContext, member: MemberDetails): string {
   const { id, addr, contact_ms, gossip } = member;
   const failure = failures?.get(id)?.message;
   if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
@@ -225,7 +225,7 @@ function leaderFinding(facts: HealthContext): Finding {
   };
 }
 
-function unhealthyVoters({ members }: HealthContext): ReportedMember[] {
+function unhealthyVoters({ members }: HealthContext): MemberDetails[] {
   return members.filter((member) => isVoter(member) && !meetsLevel('healthy', member.state));
 }
 
