@@ -105,9 +105,12 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     const copy = await mkdtemp(join(directory, 'copy-'));
     for (const name of ['ca.pem', 'ca-key.pem', 'root-client.pem', 'root-client-key.pem'])
       await copyFile(file(n1, name), join(copy, name));
+    const strict = `cert rotate-ca trust --dir ${copy} --strict`;
+    expect(await run(n1, strict)).toMatchObject(failure(2, '[separate-rotation]'));
     expect(await run(n1, `cert rotate-ca trust --dir ${copy}`)).toMatchObject(
       failure(0, 'a separate rotation'),
     );
+    await mustRun(n1, `${strict} --offline`);
     await rm(copy, { recursive: true });
   });
 
@@ -195,6 +198,9 @@ describe('CA rotation in an invited cluster under steady writes', () => {
       await mustRun(n1, 'cert rotate-ca -j'),
     ).outdated_credentials;
     await mustRun(n1, `cert revoke ${oldCertificate.id}`);
+    expect(await run(n3, 'cert rotate-ca issue -y --strict')).toMatchObject(
+      failure(2, '[outdated-credentials]'),
+    );
     const issued = await run(n3, 'cert rotate-ca issue');
     expect(issued).toMatchObject(failure(0, 'hold these credentials: ci (token'));
     expect(JSON.parse(await mustRun(n1, 'cert rotate-ca issue -j'))).toMatchObject({

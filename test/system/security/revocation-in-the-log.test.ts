@@ -99,6 +99,20 @@ it('removing a user revokes its file, and mentions its leases before and after',
   expect(await must(`lease revoke ${lease}`, laptop)).toContain('1 key deleted');
 });
 
+it('keeps the certificates of a user who is added again only on request, and warns otherwise', async () => {
+  const app = await issue('add app --read a');
+  await must('user remove app --keep-certificates -q');
+  expect(await run('get a', app)).toMatchObject({ exit: 6 });
+  expect(await run('user add app --read a -q')).toMatchObject({ exit: 0, stderr: '' });
+  await must('get a', app);
+  await must('user remove app -q');
+  expect(await run('user add app --read a -q')).toMatchObject({
+    exit: 0,
+    stderr: expect.stringContaining('--keep-certificates'),
+  });
+  expect(await run('get a', app)).toMatchObject(revoked);
+});
+
 it.each([
   ['0123', 'has no record'],
   ['~/.mokv/n3-peer.pem', 'only a CRL'],
