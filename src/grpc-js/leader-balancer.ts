@@ -220,8 +220,8 @@ export class LeaderBalancer implements experimental.LoadBalancer {
 
 /** A server that rejects a certificate in the handshake sends no alert, so grpc-js sees only a closed connection. */
 function explainConnectionError(error: string): string {
-  if (!error.includes('Failed to connect (')) return error;
-  return `the server closed the connection, probably because the client certificate is expired or untrusted: ${error}`;
+  if (!/Failed to connect \(|ECONNRESET|EPIPE/.test(error)) return error;
+  return `the server closed the connection, possibly because the client certificate is expired or untrusted: ${error}`;
 }
 
 interface ListedServer {

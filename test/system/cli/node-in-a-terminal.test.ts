@@ -133,6 +133,15 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     expect(await at.flags()).toBe('0 1');
   });
 
+  it('serve --top --strict applies to typed commands', async () => {
+    const at = await open(['serve', '--top', '--strict', ...ports]);
+    await at.shows('quorum 1/1');
+    await at.type(':set a=1 b=2\r');
+    await at.shows('[assignment]');
+    await at.type('count\r');
+    await at.shows(/^\W*0\W*$/m);
+  });
+
   it('top returns to the REPL without leaking keystrokes into it', async () => {
     const at = await open(['serve', '--repl', '--node-name=n1', ...ports]);
     await at.shows('n1 is listening on');
@@ -224,6 +233,14 @@ it('dev --repl runs a script, exits with its code and cleans up', async () => {
   });
   expect(result).toMatchObject({ code: 3, stdout: '1' });
   expect(await leftovers()).toEqual([]);
+});
+
+it.each(['serve', 'dev'])('%s --repl --strict applies to the script', async (name) => {
+  const words = [name, '--repl', '--strict', ...(name === 'serve' ? ports : [])];
+  expect(await mokv(words, { env, stdin: 'set a=1 b=2\n' })).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('[assignment]'),
+  });
 });
 
 it('repl --join in a script immediately reports an unreachable member, and waits for it to start', async () => {

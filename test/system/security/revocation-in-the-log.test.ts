@@ -102,7 +102,7 @@ it('removing a user revokes its file, and mentions its leases before and after',
 it('keeps the certificates of a user who is added again only on request, and warns otherwise', async () => {
   const app = await issue('add app --read a');
   await must('user remove app --keep-certificates -q');
-  expect(await run('get a', app)).toMatchObject({ exit: 6 });
+  expect(await run('get a', app)).toMatchObject({ exit: 5 });
   expect(await run('user add app --read a -q')).toMatchObject({ exit: 0, stderr: '' });
   await must('get a', app);
   await must('user remove app -q');

@@ -102,12 +102,12 @@ export function planInvitationRemoval(
   };
 }
 
-export function describeRevokedInvitation({ creator }: Invitation): string {
+function describeRevokedInvitation({ creator }: Invitation): string {
   return `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`;
 }
 
 /** The unused invitations that the credentials' holders may have created, each of which would yield the CA key. */
-export function openInvitations(
+function openInvitations(
   { trust }: Subjects,
   revocations: readonly { readonly user: string }[],
   timeMs: number,
