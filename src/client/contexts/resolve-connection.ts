@@ -354,5 +354,3 @@ function collectSettings(
   }
   return given;
 }
-
-/** Parses `true` or `false`. Throws USAGE for any other value. */
