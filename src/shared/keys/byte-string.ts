@@ -41,6 +41,11 @@ export function byteStringOfText(text: string): ByteString {
   return (isAscii(bytes) ? text : bytes.toString('latin1')) as ByteString;
 }
 
+/** Compares keys as the store does, by their UTF-8 bytes. `<` compares UTF-16 code units instead. */
+export function sortsBefore(key: string, other: string): boolean {
+  return byteStringOfText(key) < byteStringOfText(other);
+}
+
 /** Converts a byte string to a Buffer. A Buffer is returned unchanged. */
 export function bytesOf(bytes: ByteString | Buffer): Buffer {
   return typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes;

@@ -86,7 +86,5 @@ async function scanReadable(context: TreeContext, spans: readonly Span[]) {
   };
   const scan = scanSpans(context, spans, { onRestricted });
   const keys = await orFailure(scan, ['PERMISSION_DENIED', 'UNIMPLEMENTED']);
-  return keys instanceof MokvError
-    ? { keys: [], isComplete: false }
-    : { keys: [...keys], isComplete };
+  return keys instanceof MokvError ? { keys: [], isComplete: false } : { keys, isComplete };
 }

@@ -3,7 +3,7 @@ import type { KeyRange, ReadOptions, RestrictionListener } from '../../../../cli
 import type { KvClient } from '../../../../client/kv-client.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { hasCode } from '../../../../shared/failures.ts';
-import { mayBeInexact } from '../../../../shared/keys/byte-string.ts';
+import { mayBeInexact, sortsBefore } from '../../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../../framework/arguments/flags.ts';
 import type { Selection } from '../../../framework/arguments/key-selection.ts';
@@ -109,7 +109,7 @@ function buildRange(
 
 function minKey(key: string | undefined, other: string | undefined): string | undefined {
   if (key === undefined || other === undefined) return key ?? other;
-  return Buffer.from(key).compare(Buffer.from(other)) < 0 ? key : other;
+  return sortsBefore(key, other) ? key : other;
 }
 
 /** Whether the request can be served by listing all keys and filtering them on the client. */

@@ -11,6 +11,7 @@ import type {
 import type { KvClient } from '../../../../client/kv-client.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
+import { sortsBefore } from '../../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 
 // A "marker" is a `set` operation without a value. It writes an empty value, and uses the `ifEmpty` condition to fail
@@ -173,6 +174,5 @@ function markerKeys(branch: readonly AnyOperation[]): string[] {
 function deletes(operation: AnyOperation, key: string): boolean {
   if (operation.type !== 'deleteRange') return operation.type === 'delete' && operation.key === key;
   const { prefix = '', start = '', end } = operation.range;
-  const isBefore = (bound: string): boolean => Buffer.from(key).compare(Buffer.from(bound)) < 0;
-  return key.startsWith(prefix) && !isBefore(start) && (!end || isBefore(end));
+  return key.startsWith(prefix) && !sortsBefore(key, start) && (!end || sortsBefore(key, end));
 }
