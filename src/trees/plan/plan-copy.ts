@@ -3,6 +3,7 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { noteKeys, reportIfRestricted, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
@@ -108,7 +109,7 @@ export async function planCopy(
   target: Tree,
   options: CopyOptions,
 ): Promise<Plan> {
-  const { isRename, overwrite = false, keepTtl = isRename } = options;
+  const { isRename, overwrite, prune, replaceLists, mergeLists, keepTtl = isRename } = options;
   const { items, readAtMs } = source;
   const present = await readTree(context, target);
   const writes = items.map((item): PlannedChange => {
@@ -125,34 +126,28 @@ export async function planCopy(
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
+  const unchanged = items.length - changes.length;
   const desired = toTargetValues(target, source);
-  const { changes: pruned, risks = [] } = planDeletions(
-    { ...options, ...target },
-    desired,
-    present,
-  );
-  return { changes: [...changes, ...pruned], unchanged: items.length - changes.length, risks };
+  const extra = mergeLists ? [] : planPruning(desired, present);
+  if (prune || extra.length === 0) return { changes: [...changes, ...extra], unchanged };
+  const lists = inferLists(desired.keys(), target.prefix);
+  if (!replaceLists) return { changes, unchanged, risks: checkInherited(lists, desired, present) };
+  const listed = extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
+  return { changes: [...changes, ...listed], unchanged };
 }
 
 /**
- * Plans the deletions for `prune` or `replaceLists`. Without those options, checks whether a list item would inherit
- * fields from the item it overwrites. Unlike in `apply`, that is never certain, because a folder with numbered keys may
- * not really be a list.
+ * Checks whether a list item would inherit fields from the item it overwrites. Unlike in `apply`, that is never certain,
+ * because a folder with numbered keys may not really be a list.
  */
-function planDeletions(
-  { prefix, prune, replaceLists, mergeLists }: Tree & CopyOptions,
+function checkInherited(
+  lists: ReadonlySet<string>,
   desired: Values,
   present: ReadonlyMap<string, Item>,
-): Omit<Plan, 'unchanged'> {
-  const extra = mergeLists ? [] : planPruning(desired, present);
-  if (prune || extra.length === 0) return { changes: extra };
-  const lists = inferLists(desired.keys(), prefix);
-  if (replaceLists)
-    return { changes: extra.filter(({ key }) => enclosingLists(key, lists).length > 0) };
-  const mixed = checkLists(lists, desired, present).filter(
-    ({ check }) => check !== 'list-leftovers',
-  );
-  return { changes: [], risks: mixed.map((risk) => ({ ...risk, check: 'inherited-fields' })) };
+): Risk[] {
+  return checkLists(lists, desired, present)
+    .filter(({ check }) => check !== 'list-leftovers')
+    .map((risk) => ({ ...risk, check: 'inherited-fields' }));
 }
 
 function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
@@ -178,7 +173,7 @@ function replaces(change: PlannedChange): boolean {
   );
 }
 
-function checkOverwrites(writes: readonly PlannedChange[], overwrite: boolean): void {
+function checkOverwrites(writes: readonly PlannedChange[], overwrite = false): void {
   const leased = writes.find((change) => change.action === 'update' && change.before.leaseId !== 0);
   if (leased !== undefined) {
     const message = `key ${quoted(leased.key)} already exists and is attached to a lease`;

@@ -47,18 +47,12 @@ export async function planFile(
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
   const deletedKeys = deleted.map(({ key }) => key);
+  const named = [...file.values.keys(), ...file.lists];
   return {
     changes: [...written, ...deleted],
     unchanged: file.values.size - written.length,
     risks: [
-      ...(prune
-        ? checkPrunedSiblings(
-            options,
-            file.prefix,
-            [...file.values.keys(), ...file.lists],
-            deletedKeys,
-          )
-        : []),
+      ...(prune ? checkPrunedSiblings(options, file.prefix, named, deletedKeys) : []),
       ...(deletes || mergeLists ? [] : checkLists(file.lists, file.values, stored)),
       ...(allowEmpty ? [] : checkEmptyInput(file, written, deletedKeys)),
       ...checkPartialExport(file, deletedKeys),

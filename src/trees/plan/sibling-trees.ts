@@ -42,7 +42,7 @@ export function checkPrunedSiblings(
  * `app:`, `app.`), most likely first.
  */
 export function candidateTrees(prefix: string): string[] {
-  return endsMidSegment(prefix) ? ['/', ':', '.'].map((separator) => prefix + separator) : [];
+  return ['/', ':', '.'].map((separator) => prefix + separator);
 }
 
 interface Siblings {
