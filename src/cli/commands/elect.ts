@@ -88,12 +88,8 @@ function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
   if (words.length === 0) {
     const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
     const message = `${quoted(value)} is parsed as the candidate's value, not as a program`;
-    if (isAmbiguous)
-      warnOrRefuse(run, {
-        check: 'program-argument',
-        message,
-        hint: `for a value, omit --; ${hint}`,
-      });
+    const fix = `for a value, omit --; ${hint}`;
+    if (isAmbiguous) warnOrRefuse(run, { check: 'program-argument', message, hint: fix });
     return given;
   }
   if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');

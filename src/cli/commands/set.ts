@@ -90,13 +90,8 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
   const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnintended && !options.allowEmpty) throw noValueError(run, key);
-  await checkSafety(
-    run,
-    value.length === 0 ? emptyInputRisk(run, key, typed) : undefined,
-    isLiteral(run)
-      ? undefined
-      : (spellingRisk(run, key, typed) ?? (await slashVariantRisk(run, key))),
-  );
+  const empty = value.length === 0 ? emptyInputRisk(run, key, typed) : undefined;
+  await checkSafety(run, empty, await spellingRisk(run, key, typed));
   const setOptions = {
     ttlMs: options.ttl,
     keepTtl: options.keepTtl,
@@ -121,17 +116,18 @@ function emptyInputRisk(run: Run<typeof flags>, key: string, typed = '-'): Risk 
   };
 }
 
-function spellingRisk(run: Run, key: string, typed = ''): Risk | undefined {
+async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | undefined> {
+  if (isLiteral(run)) return undefined;
   if (isAssignment(key) && isAssignment(typed)) {
     const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
     return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
   }
-  if (!/^\{\w+:.*\}$/.test(typed) || !isInteractiveRun(run)) return undefined;
-  return {
-    check: 'lost-quotes',
-    message: `the shell may have removed double quotes from ${quoted(typed)}`,
-    hint: `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'; if you mean it, put -- before the value`,
-  };
+  if (/^\{\w+:.*\}$/.test(typed) && isInteractiveRun(run)) {
+    const message = `the shell may have removed double quotes from ${quoted(typed)}`;
+    const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'; if you mean it, put -- before the value`;
+    return { check: 'lost-quotes', message, hint };
+  }
+  return slashVariantRisk(run, key);
 }
 
 /** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */

@@ -22,11 +22,11 @@ export async function checkSafety(
 export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefined)[]): void {
   const found = risks.filter((risk) => risk !== undefined);
   const refused =
-    found.find(({ check }) => stakeOf(check) === 'wrong-result') ??
+    found.find(({ check }) => safetyChecks[check] === 'wrong-result') ??
     found.find(() => isStrict(run.environment));
   if (refused) throw refusal(refused);
   for (const risk of found) {
-    if (run.options.quiet && stakeOf(risk.check) === 'mistake' && !canAsk(run)) continue;
+    if (run.options.quiet && safetyChecks[risk.check] === 'mistake' && !canAsk(run)) continue;
     run.stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, run.environment.program));
   }
 }
@@ -34,10 +34,6 @@ export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefin
 /** After `--`, the user means the words as typed, which silences the checks of what they look like. */
 export function isLiteral({ parsed }: CommandContext): boolean {
   return parsed?.literals !== undefined;
-}
-
-function stakeOf(check: Risk['check']): string {
-  return safetyChecks[check];
 }
 
 /** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */

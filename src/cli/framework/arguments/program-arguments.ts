@@ -1,6 +1,6 @@
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { LocalRun } from '../command-context.ts';
-import { warnOrRefuse } from '../safety.ts';
+import { isLiteral, warnOrRefuse } from '../safety.ts';
 import { flag } from './flags.ts';
 
 export function keepChildrenFlag() {
@@ -13,7 +13,7 @@ export function keepChildrenFlag() {
  */
 export function warnAboutConsumedFlags(run: LocalRun, words: readonly string[]): void {
   const [program] = words;
-  if (program === undefined || run.parsed?.literals !== undefined) return;
+  if (program === undefined || isLiteral(run)) return;
   const consumed = run.argv.slice(run.argv.lastIndexOf(program)).find((word) => /^-./.test(word));
   if (consumed === undefined) return;
   const message = `${quoted(consumed)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;
