@@ -28,8 +28,8 @@ type Outcome = number | 'interrupted' | 'delivered';
  * the program starts is thrown; later ones are only reported.
  */
 export async function supervise(context: SupervisorContext): Promise<Outcome> {
-  const { signal, reporter, options } = context;
-  await using launcher = await Launcher.open(signal, reporter.note, options);
+  const settings = { report: context.reporter.note, keepChildren: context.options.keepChildren };
+  await using launcher = await Launcher.open(context.signal, settings);
   return await new Supervisor(context, launcher).run();
 }
 
@@ -90,14 +90,12 @@ class Supervisor {
     if (read === false) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
     // If all prefixes are empty, the delivery fails.
-    for (const { prefix, entries } of options.allowEmpty ? [] : keys.sections) {
-      if (entries.length > 0 || keys.entries.length === 0) continue;
-      const message = `no keys found under ${quoted(prefix)}`;
-      reporter.warn({
-        check: 'empty-prefix',
-        message,
-        hint: 'if it is optional, add --allow-empty',
-      });
+    if (!options.allowEmpty && keys.entries.length > 0) {
+      const hint = 'if it is optional, add --allow-empty';
+      for (const { prefix } of keys.sections.filter(({ entries }) => entries.length === 0)) {
+        const message = `no keys found under ${quoted(prefix)}`;
+        reporter.warn({ check: 'empty-prefix', message, hint });
+      }
     }
     const changed = await this.#service.delivery.deliver(keys.entries, { signal });
     this.#accepted = keys;

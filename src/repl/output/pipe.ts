@@ -50,7 +50,7 @@ export async function runPipe(
   const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
   const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
   const child = { words: ['/bin/sh', '-c', script], variables, input };
-  await using launcher = output && (await Launcher.open(signal, noteWriter(output)));
+  await using launcher = output && (await Launcher.open(signal, { report: noteWriter(output) }));
   const captured = output && launcher?.start({ ...child, output, end: signal }).exited;
   const program = (captured ?? runChild(child, signal)).finally(() => {
     ended.abort('SIGINT');

@@ -16,6 +16,8 @@ const relayedSignals = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2', 'SIGALRM', 'S
  */
 const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
 
+type Settings = Pick<Supervision, 'report' | 'keepChildren'>;
+
 /**
  * Starts and supervises a command's child programs.
  *
@@ -25,8 +27,7 @@ const jobControlSignals = ['SIGTTIN', 'SIGTTOU'] as const;
  */
 export class Launcher {
   readonly #interruption: AbortSignal;
-  readonly #report: Supervision['report'];
-  readonly #keepChildren: boolean;
+  readonly #settings: Settings;
   readonly #isUnderNohup = isUnderNohup();
   readonly #sharesTerminal = !this.#isUnderNohup && hasControllingTerminal();
   readonly #watchdog = new Watchdog();
@@ -38,22 +39,13 @@ export class Launcher {
   /** Restored before each restart, in case a killed program leaves echo off. Empty if they could not be read. */
   #terminalModes: string | undefined;
 
-  private constructor(
-    interruption: AbortSignal,
-    report: Supervision['report'],
-    keepChildren: boolean,
-  ) {
-    this.#keepChildren = keepChildren;
+  private constructor(interruption: AbortSignal, settings: Settings) {
     this.#interruption = interruption;
-    this.#report = report;
+    this.#settings = settings;
   }
 
-  static async open(
-    interruption: AbortSignal,
-    report: Supervision['report'],
-    { keepChildren = false }: { readonly keepChildren?: boolean | undefined } = {},
-  ): Promise<Launcher> {
-    const launcher = new Launcher(interruption, report, keepChildren);
+  static async open(interruption: AbortSignal, settings: Settings): Promise<Launcher> {
+    const launcher = new Launcher(interruption, settings);
     await launcher.#signalObserver.sync();
     return launcher;
   }
@@ -62,14 +54,14 @@ export class Launcher {
   start(options: ProgramOptions): Program {
     return new Program(options, {
       sharesTerminal: this.#sharesTerminal && options.output === undefined,
-      keepChildren: this.#keepChildren && !options.isProbe,
+      keepChildren: this.#settings.keepChildren && !options.isProbe,
       signalObserver: this.#signalObserver,
       watchdog: this.#watchdog,
       onCtrlC: (wasKilledBySigint) => {
         this.#intercepted.get('SIGINT')?.callPrevious();
         if (wasKilledBySigint && this.#main) process.once('exit', reraiseSigint);
       },
-      report: this.#report,
+      report: this.#settings.report,
     });
   }
 

@@ -126,13 +126,8 @@ export class ProcessTree {
     return this.#terminated;
   }
 
-  async #terminate({
-    graceMs,
-    leavesFirst,
-    onOrphans,
-    onKill,
-    onStuck,
-  }: Termination): Promise<void> {
+  async #terminate(termination: Termination): Promise<void> {
+    const { graceMs, leavesFirst, onOrphans, onKill, onStuck } = termination;
     const killAt = performance.now() + graceMs;
     let reportStuck = onStuck;
     for (let pollMs: number = limits.pollMsMin; ; pollMs *= 1.5) {

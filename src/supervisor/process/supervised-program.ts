@@ -34,7 +34,7 @@ export interface Supervision {
   /** The program stays in mokv's process group, and so keeps the controlling terminal. */
   readonly sharesTerminal: boolean;
   /** Stops only the program, as 0.3 and earlier did. */
-  readonly keepChildren: boolean;
+  readonly keepChildren?: boolean | undefined;
   readonly signalObserver: SignalObserver;
   readonly watchdog: Watchdog;
   /** Called when the program has exited after a Ctrl-C. */

@@ -37,8 +37,8 @@ export async function runWhileHeld(
   run: Run<[typeof queueTtlFlag, typeof graceFlag, ReturnType<typeof keepChildrenFlag>]>,
   { words, variables, lost }: GuardedProgram,
 ): Promise<number> {
-  const { ttl, grace } = run.options;
-  await using launcher = await Launcher.open(run.signal, noteWriter(run), run.options);
+  const { ttl, grace, keepChildren } = run.options;
+  await using launcher = await Launcher.open(run.signal, { report: noteWriter(run), keepChildren });
   // If mokv dies, the watchdog kills the program within a third of the TTL. Keep-alives leave at least two thirds of
   // the TTL on the lease, so the program is gone before the lease expires.
   const orphanedMsMax = ttl / 3;

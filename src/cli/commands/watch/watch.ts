@@ -84,10 +84,9 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   const selection = parsePrefixSelection(argument, options);
   const range = watchedRange(selection);
   const printer = new ChangePrinter(run);
+  const settings = { report: noteWriter(run), keepChildren: options.keepChildren };
   await using launcher =
-    options.exec === undefined
-      ? undefined
-      : await Launcher.open(run.signal, noteWriter(run), options);
+    options.exec === undefined ? undefined : await Launcher.open(run.signal, settings);
   await withClient(run, async (client, call) => {
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);
