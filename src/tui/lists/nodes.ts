@@ -46,8 +46,6 @@ export interface NodeRow {
   readonly version: string | undefined;
   readonly ready: boolean | undefined;
   readonly drained: boolean | undefined;
-  /** When the node last responded to this client. Self-reported fields date from that time. */
-  readonly seenAtMs: number | undefined;
   /** Describes a mismatch between Raft and gossip, or why the node is considered lost. */
   readonly problem: string | undefined;
   readonly state: MemberState;
@@ -110,7 +108,6 @@ export function toNodeRow(
     version: member.version ?? known?.version,
     ready: status?.ready,
     drained: status?.drained,
-    seenAtMs: responses?.last?.atMs,
     problem:
       member.problem ?? (responses?.attempt.type === 'failed' ? 'does not answer here' : undefined),
     state,

@@ -100,7 +100,6 @@ describe('buildClusterState', () => {
       version: '1.2.0',
       ready: true,
       drained: false,
-      seenAtMs: nowMs - 500,
       problem: undefined,
       state: 'healthy',
       condition: { type: 'well', remark: '' },

@@ -86,7 +86,6 @@ const aliveNode: NodeRow = {
   version: '1.2.0',
   ready: true,
   drained: false,
-  seenAtMs: exampleNowMs,
   problem: undefined,
   state: 'healthy',
   condition: { type: 'well', remark: 'elected at 12:01:02' },
