@@ -8,7 +8,7 @@ import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isStrict } from '../framework/environment.ts';
 import { ReportedExit } from '../framework/exit-codes.ts';
-import { printResult, printWarning } from '../framework/output/output.ts';
+import { noteWriter, printResult } from '../framework/output/output.ts';
 import { warnOrRefuse } from '../framework/safety.ts';
 import { countChanges, formatSummary, printPlan } from './shared/trees/plan-output.ts';
 import { planFlags, planHelp, planPath } from './shared/trees/plan-path.ts';
@@ -71,7 +71,7 @@ async function diff(
     // Only applying the plan would give a wrong result, so diff still exits with 4.
     if (safetyChecks[risk.check] !== 'wrong-result' || isStrict(run.environment))
       warnOrRefuse(run, risk);
-    else await printWarning(run, describeRisk(risk), risk.hint);
+    else noteWriter(run)(describeRisk(risk), risk.hint);
   }
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }

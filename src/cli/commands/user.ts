@@ -57,7 +57,6 @@ export const command: GroupDeclaration = {
     }),
     remove: defineCommand({
       ...shared.remove,
-      sentence: 'Remove a user, revoke its certificates and tokens, and close its connections.',
       notes:
         "Older versions did not revoke certificates. Before reusing the name of a user\nthat they removed, run 'mokv cert revoke --user NAME --force'.",
       flags: removeFlags,

@@ -71,7 +71,9 @@ export function subjectCommands(kind: Kind, example: string) {
     }),
     remove: defineCommand({
       ...named,
-      sentence: 'Remove a role that is not assigned to any user.',
+      sentence: isRole
+        ? 'Remove a role that is not assigned to any user.'
+        : 'Remove a user, revoke its certificates and tokens, and close its connections.',
       examples: [`mokv ${kind} remove ${example}`],
       exitCodes: change.exitCodes,
       flags: confirmFlags,
