@@ -13,8 +13,6 @@ const identityFields = [
   ...nameFields,
   ...spellings('key', 'user', 'username', 'email', 'host', 'url'),
 ];
-/** An item with the same address is the same item, but one with a new address may only have moved. */
-const addressFields = spellings('addr', 'address');
 
 /** A list item's values, keyed by the part of the key after the index, e.g. `/port` for `hosts/0/port`. */
 export type Fields = Map<string, string>;
@@ -34,13 +32,22 @@ export function compareItems(stored: Items, desired: Items) {
       after.has(name) &&
       inStored(name, before.get(name)).length === 1 &&
       (!isKept(name) || inDesired(name, after.get(name)).length === 1);
+    const kept = [...after.keys()].filter(isKept);
+    const changed = [...after.keys()].filter((name) => before.has(name) && !isKept(name));
     const identifier = identityFields.find(identifies);
-    if (identifier ? isKept(identifier) : addressFields.filter(identifies).some(isKept))
-      return undefined;
+    if (identifier && isKept(identifier)) {
+      // If the name has moved between items, their IDs may have been renumbered.
+      const hasMoved = (name: string): boolean =>
+        inStored(name, after.get(name)).length + inDesired(name, before.get(name)).length > 0;
+      return nameFields.some((name) => changed.includes(name) && hasMoved(name))
+        ? 'unclear'
+        : undefined;
+    }
     if ((identifier || moved.has(item)) && !isOverlay(before, after)) return 'other';
-    return [...after.keys()].some((name) => before.has(name) && !isKept(name))
-      ? 'unclear'
-      : undefined;
+    const isTuned =
+      changed.every((name) => isSetting(name, after)) &&
+      kept.some((name) => changed.length === 0 || (!isSetting(name, after) && identifies(name)));
+    return isTuned ? undefined : 'unclear';
   };
   return [...desired].flatMap(([item, after]) => {
     const before = stored.get(item);
@@ -72,14 +79,16 @@ function findMoved(stored: Items, desired: Items, inStored: FieldIndex): Set<str
   return moved;
 }
 
-/** Counts equal fields. Settings such as `weight: 5` or `enabled: true` are often equal by chance, and only break ties. */
-function similarity(before: Fields | undefined, after: Fields | undefined): number {
+/** Settings such as `weight: 5` or `enabled: true` are often equal by chance, so they say little about identity. */
+function isSetting(name: string, fields: Fields): boolean {
+  return /^(-?\d+(\.\d+)?|true|false)$/.test(fields.get(name) ?? '') && !/(id|port)$/i.test(name);
+}
+
+/** Counts equal fields. Settings only break ties. */
+function similarity(before: Fields | undefined, after: Fields = new Map()): number {
   let score = 0;
-  for (const [name, value] of after ?? []) {
-    if (before?.get(name) !== value) continue;
-    const isSetting = /^(-?\d+(\.\d+)?|true|false)$/.test(value) && !/(id|port)$/i.test(name);
-    score += isSetting ? 0.001 : 1;
-  }
+  for (const [name, value] of after)
+    if (before?.get(name) === value) score += isSetting(name, after) ? 0.001 : 1;
   return score;
 }
 

@@ -55,7 +55,7 @@ it.each([
 
 it.each([
   [users, 'u: [{name: ann, port: 2}, {name: bob}]'],
-  [users, 'u: [{group: ops}, {group: dev}]'],
+  ['u: [{id: 1, name: ann, pw: x}]', 'u: [{id: 1, name: anne}]'],
   [backends, 'u: [{addr: a, weight: 2}, {addr: b, weight: 1}]'],
   ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
 ])('after %j, %j keeps the other fields without a warning', async (before, stdin) => {
@@ -69,6 +69,13 @@ it.each([
 
 it.each([
   [backends, 'u: [{weight: 2}, {weight: 1}]'],
+  [users, 'u: [{group: ops}, {group: dev}]'],
+  ['u: [{name: ann, admin: true}]', 'u: [{username: bob}]'],
+  ['u: [{configMapRef: {name: a}}]', 'u: [{secretRef: {name: b}}]'],
+  ['u: [{address: smtp, login: ann, pw: x}]', 'u: [{address: smtp, login: bob}]'],
+  ['u: [{role: db, weight: 1, pw: x}, {role: db, weight: 2}]', 'u: [{role: db, weight: 3}]'],
+  ['u: [{id: 1, name: ann, pw: x}]', 'u: [{id: 1, name: eve}, {id: 2, name: ann}]'],
+  ['u: [{id: 1, name: ann, pw: x}, {id: 2, name: bob}]', 'u: [{id: 1, name: bob}]'],
   [backends, 'u: [{addr: new}, {addr: b}]'],
   ['u: [{name: a, mode: slow}, {name: b, mode: fast}]', 'u: [{mode: fast}]'],
   ['u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
