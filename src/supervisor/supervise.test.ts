@@ -25,6 +25,7 @@ function start(given: Partial<SupervisorOptions>, signal = new AbortController()
   const reporter = {
     note: (message: string) => void notes.push(message),
     warn: ({ message }: Risk) => void notes.push(message),
+    onStarted: () => {},
     print: async (text: string) => void printed.push(text),
     validateOutput: new PassThrough(),
   };

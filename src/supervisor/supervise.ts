@@ -98,6 +98,7 @@ class Supervisor {
       }
     }
     const changed = await this.#service.delivery.deliver(keys.entries, { signal });
+    reporter.onStarted();
     this.#accepted = keys;
     if (keys === read && this.#isVerified) await options.cache?.save(keys);
     if (this.#service.hasProgram) return;

@@ -67,8 +67,10 @@ export interface RolloutOptions {
 
 export interface Reporter extends ContactListeners {
   readonly note: (message: string, hint?: string) => void;
-  /** May throw, which cancels the start or the update. */
+  /** May throw until `onStarted` is called, which cancels the start. */
   readonly warn: (risk: Risk) => void;
+  /** Called after the first delivery. */
+  readonly onStarted: () => void;
   /** Receives the output of the templates that have no target file. */
   readonly print: (text: string) => Promise<void>;
   readonly validateOutput: Writable;

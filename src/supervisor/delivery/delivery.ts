@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
-import type { SafetyCheck } from '../../shared/safety-checks.ts';
+import { keepNamesHint } from '../../shared/keys/variable-names.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import type { Launcher } from '../process/launcher.ts';
 import { runHook } from '../process/run-hook.ts';
+import { StatusReporter } from '../status-reporter.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 import { DirectoryClaim } from './directory-claim.ts';
 import { buildVariables, type VariableOptions, type Variables } from './environment-variables.ts';
@@ -35,13 +36,14 @@ export class Delivery {
   readonly directory: KeyDirectory | undefined;
   readonly #context: SupervisorContext;
   readonly #launcher: Launcher;
-  /** The last warning of each check, which is not repeated. */
-  readonly #warned = new Map<SafetyCheck, string>();
+  readonly #renamedNotes: StatusReporter;
+  #shadowed: readonly string[] = [];
   #entries: readonly Entry[] = [];
 
   constructor(context: SupervisorContext, launcher: Launcher) {
     this.#context = context;
     this.#launcher = launcher;
+    this.#renamedNotes = new StatusReporter(context.reporter);
     const { dir, mode } = context.options;
     if (dir !== undefined)
       this.directory = new KeyDirectory(dir, new DirectoryClaim(context), mode);
@@ -112,11 +114,20 @@ export class Delivery {
   }
 
   #resolveVariables(entries: readonly Entry[], options: VariableOptions): Variables {
-    const { variables, risks } = buildVariables(entries, this.#context.options.prefixes, options);
-    for (const risk of risks) {
-      if (this.#warned.get(risk.check) !== risk.message) this.#context.reporter.warn(risk);
-      this.#warned.set(risk.check, risk.message);
+    const {
+      reporter,
+      options: { prefixes },
+    } = this.#context;
+    const { variables, shadowed, renamed } = buildVariables(entries, prefixes, options);
+    if (shadowed.length > 0 && !isDeepStrictEqual(shadowed, this.#shadowed)) {
+      reporter.warn({
+        check: 'shadowed-variable',
+        message: `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
+        hint: `unset them, or add ${shadowed.map((name) => `--skip-var ${name}`).join(' ')}`,
+      });
     }
+    this.#shadowed = shadowed;
+    if (renamed !== undefined) this.#renamedNotes.report(renamed, keepNamesHint);
     return variables;
   }
 }

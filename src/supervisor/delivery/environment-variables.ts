@@ -6,11 +6,9 @@ import { compilePattern } from '../../shared/keys/key-pattern.ts';
 import {
   byVariableName,
   describeRenamed,
-  keepNamesHint,
   variableName,
   verbatimName,
 } from '../../shared/keys/variable-names.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
 
 /**
@@ -50,7 +48,10 @@ export type Variables = Readonly<Record<string, string>>;
 
 interface ResolvedVariables {
   readonly variables: Variables;
-  readonly risks: readonly Risk[];
+  /** Names skipped because they are already set in the inherited environment. */
+  readonly shadowed: readonly string[];
+  /** A notice about names that were converted to uppercase. */
+  readonly renamed: string | undefined;
 }
 
 export interface VariableOptions {
@@ -71,16 +72,7 @@ export function buildVariables(
   const shadowed = [...named.keys()].filter((name) => Object.hasOwn(inherited, name));
   for (const name of shadowed) named.delete(name);
   checkProtectedNames(named, createMatcher(options.allowed));
-  const risks: Risk[] = [];
-  if (renamed) risks.push({ check: 'renamed-variable', message: renamed, hint: keepNamesHint });
-  if (shadowed.length > 0) {
-    risks.push({
-      check: 'shadowed-variable',
-      message: `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
-      hint: `unset them, or add ${shadowed.map((name) => `--skip-var ${name}`).join(' ')}`,
-    });
-  }
-  return { variables: decodeValues(named), risks };
+  return { variables: decodeValues(named), shadowed, renamed };
 }
 
 function byName(

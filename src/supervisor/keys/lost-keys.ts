@@ -1,6 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
-import { describeRisk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 import { type Entry, type Keys, mergeSections, type Section } from './key-entries.ts';
@@ -63,9 +62,8 @@ export class LostKeys {
       : undefined;
   }
 
-  /** Never refuses, even in strict mode, which would hold back the changes to the other prefixes. */
   #report({ prefix, access }: Section, loss: Loss | undefined): void {
-    const { note } = this.#context.reporter;
+    const { note, warn } = this.#context.reporter;
     if (loss?.reason === this.#reasons.get(prefix)) return;
     if (loss === undefined) {
       this.#reasons.delete(prefix);
@@ -75,6 +73,6 @@ export class LostKeys {
     this.#reasons.set(prefix, loss.reason);
     const message = `the prefix ${quoted(prefix)} ${loss.reason}; keeping the last values`;
     const hint = `to drop them, restart mokv run ${access === 'none' ? 'without this prefix' : 'with --allow-empty'}`;
-    note(describeRisk({ check: 'empty-prefix', message, hint }), hint);
+    warn({ check: 'empty-prefix', message, hint });
   }
 }

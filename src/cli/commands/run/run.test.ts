@@ -78,7 +78,7 @@ describe('variables', () => {
     await expectRefusal(
       `--prefix c/ -- ${print}`,
       0,
-      'uppercase: TF_VAR_region -> TF_VAR_REGION [renamed-variable]\n',
+      'uppercase: TF_VAR_region -> TF_VAR_REGION\n',
     );
     expect(read('log')).toBe(',north,,,\n');
     cluster.setKeys({ 'c/ftp_proxy': 'lower', 'c/FTP_PROXY': 'upper' });

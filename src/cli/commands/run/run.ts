@@ -1,5 +1,5 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import type { Risk } from '../../../shared/safety-checks.ts';
+import { describeRisk, type Risk } from '../../../shared/safety-checks.ts';
 import { CacheFile } from '../../../supervisor/delivery/cache-file.ts';
 import { readTemplates } from '../../../supervisor/delivery/read-templates.ts';
 import { supervise } from '../../../supervisor/supervise.ts';
@@ -50,12 +50,25 @@ async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void>
   checkOptions(flags, words);
   warnAboutConsumedFlags(run, words);
   const note = noteWriter(run);
-  const warn = (risk: Risk): void => warnOrRefuse(run, risk);
+  let isStarted = false;
+  // Refusing an update would also hold back every later one, such as a new password.
+  const warn = (risk: Risk): void =>
+    isStarted ? note(describeRisk(risk), risk.hint) : warnOrRefuse(run, risk);
+  const onStarted = (): void => {
+    isStarted = true;
+  };
   const templates = await readTemplates(parseTemplateFlag(flags), flags.cache, warn);
   const cache = flags.cache ? await openCache(run, flags.cache) : undefined;
   const options = { ...toSupervisorOptions(flags), words, templates, cache };
   const print = (text: string): Promise<void> => write(stdout, text);
-  const reporter = { note, warn, print, validateOutput: stderr, ...connectionListeners(run) };
+  const reporter = {
+    note,
+    warn,
+    onStarted,
+    print,
+    validateOutput: stderr,
+    ...connectionListeners(run),
+  };
   const outcome = await withClient(run, (client) =>
     supervise({ client, options, signal, reporter }),
   );

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { logging, runForEachTest } from '../../../../test/support/cli/run-command.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
-const { cluster, at, save, read, holds, run, start, stop, expectRefusal } = runForEachTest();
+const { cluster, at, read, holds, run, start, stop, expectRefusal } = runForEachTest();
 
 describe('an override prefix that becomes empty', () => {
   const line = '--prefix c/ --prefix live/ --dir ~/d --cache ~/copy';
@@ -46,7 +46,6 @@ describe('strict mode', () => {
   it.each([
     ['empty-prefix', {}, '--prefix none/', '--allow-empty'],
     ['shadowed-variable', { 'c/path': 'x' }, '', '--skip-var PATH'],
-    ['renamed-variable', { 'c/dbHost': 'x' }, '', '--keep-names'],
   ])('refuses to start with %s, unless it is intended', async (check, keys, flags, intent) => {
     cluster.setKeys(keys);
     const line = `--strict --prefix c/ ${flags} --env --template ~/in:~/out`;
@@ -55,14 +54,11 @@ describe('strict mode', () => {
     expect(await run(`${line} ${intent} -- true`)).toMatchObject({ exit: 0, stderr: '' });
   });
 
-  it('rejects every later update with a risk, and keeps the program running', async () => {
-    save('in', '{% if key.a %}{{ key.a }}{% endif %}');
-    const told = start(`--strict --prefix c/ --env --template ~/in:~/out -- ${logging}`);
+  it('only warns after the start, so that later changes still arrive', async () => {
+    const told = start(`--strict --prefix c/ --env -- ${logging}`);
     await holds('log', '1');
-    for (const word of ['false', 'no']) {
-      cluster.setKeys({ 'c/a': word });
-      await told(`not applied: ${at('in')}:1: the string "${word}" is truthy`);
-    }
+    cluster.setKeys({ 'c/path': 'x' });
+    await told('[shadowed-variable]');
     cluster.setKeys({ 'c/a': '2' });
     await holds('log', '12');
   });
