@@ -21,22 +21,25 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'unused-flag': ['A flag has no effect, such as `ttl --if-rev` without `--set`', 'Omit it'],
   assignment: ['`set a=1 b=2` writes one key, named `a=1`', '`--` before the key'],
   'lost-quotes': [
-    'A typed value such as `{a:1}` looks like JSON whose quotes the shell removed, or JSON in `batch` would lose them',
+    'A value such as `{a:1}` looks like JSON whose quotes the shell removed, or JSON in `batch` would lose them',
     '`--` before the value; in `batch`, single quotes',
   ],
   'leading-slash': [
     '`set /a` in the interactive REPL creates a key although `a` exists',
     '`--` before the key',
   ],
-  'folder-as-key': ['A command for one key is given a folder, such as `a/`', '`--` before the key'],
+  'folder-as-key': [
+    '`delete`, `edit`, `copy`, `rename` or `retention purge` takes a folder such as `a/` for one key',
+    '`--` before the key; for `delete`, `--if-exists`',
+  ],
   'literal-wildcard': [
-    'A key or prefix contains `*`, which is not a wildcard there',
-    '`--` after the flags; for `watch`, `--prefix`',
+    '`delete`, `watch` or `retention` takes a `*` literally',
+    '`--` after the flags; for `watch`, `--prefix`; for `delete`, `--if-exists`',
   ],
   'ambiguous-time': ['Daylight saving time repeats or skips a local time', 'Add a UTC offset'],
   'clock-skew': ['A time matches several versions, because a clock was wrong', 'Pass a revision'],
   'shell-syntax': [
-    'A word in the REPL looks like shell syntax, such as `job&` or `>out`',
+    'A word typed in the REPL, or a key that a REPL script writes, looks like shell syntax, such as `job&`',
     'Quote it',
   ],
   'shell-operator': [
@@ -88,17 +91,13 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'dir-in-use': ['Another `run` is using the `--dir`', '`--share-dir`'],
   'folder-as-file': ['The output file of `--template` ends with a slash', 'Omit the slash'],
   'shadowed-variable': ['An inherited variable hides a key from `run`', '`--skip-var NAME`'],
-  'renamed-variable': [
-    'A mixed-case or proxy variable name is converted to uppercase',
-    '`--keep-names`, or an uppercase key',
-  ],
   'template-type': [
     'A template tests or compares a string as if it were a boolean or number',
     '`data.NAME`, or `!= nil`',
   ],
   'template-map': [
     'A template uses `size` or `first` on a map or folder that does not support it',
-    '`keys.size`, or `MAP["size"]` for a key',
+    '`folder["NAME"].keys.size`, or `MAP["size"]` for a key',
   ],
   'program-argument': [
     '`run`, `lock` or `elect` consumes a word that may be meant for the program',
@@ -145,8 +144,9 @@ Before it changes anything, mokv checks for calls that are probably accidents. O
 Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. On \`mokv repl\` and \`mokv top\`,
 the flag applies to every command that you run there. A later release may add checks, which strict mode then enforces.
 
-A command counts as a script if stdin or stderr is not a terminal, or with \`--yes\` or \`--no-input\`. Commands that change
-nothing, such as \`diff\` or a dry run, and commands that run unattended, such as \`run\`, warn instead of asking.
+A command counts as a script if stdin or stderr is not a terminal, or if it is given \`--yes\` or \`--no-input\`.
+Commands that change nothing, such as \`diff\` or a dry run, and commands that run unattended, such as \`run\`, warn
+instead of asking.
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything. Each message ends with the
 code of its check in brackets, and a JSON error has it in \`check\`. The codes are stable.

@@ -43,7 +43,6 @@ export const safetyChecks = {
   'dir-in-use': 'data-loss',
   'folder-as-file': 'mistake',
   'shadowed-variable': 'mistake',
-  'renamed-variable': 'mistake',
   'template-type': 'mistake',
   'template-map': 'mistake',
   'program-argument': 'mistake',

@@ -19,7 +19,7 @@ describe('a folder in place of a key', () => {
     ['rename cfg/api web', 3, '', 'rename -r cfg/api/ web'],
     ['revert cfg/api -y', 3, '', 'revert --prefix cfg/api/'],
   ])('%s suggests a command that works', async (line, exit, stdout, suggested) => {
-    const hint = `hint: "cfg/api/" is a folder; try: mokv ${suggested}\n`;
+    const hint = `"cfg/api/" is a folder; try: mokv ${suggested}\n`;
     const result = await node.run(line);
     expect(result).toEqual({ exit, stdout, stderr: expect.stringContaining(hint) });
     expect(await node.run(suggested, { typed: 'y\n' })).toMatchObject({ exit: 0 });

@@ -15,7 +15,6 @@ import {
   parseTtl,
   parseWholeNumber,
 } from '../framework/arguments/flags.ts';
-import { isInteractiveRun } from '../framework/arguments/key-selection.ts';
 import { type InputContext, readValue, valueArgument } from '../framework/arguments/read-input.ts';
 import { hasFlag, valuesOf, type Words } from '../framework/arguments/split-words.ts';
 import {
@@ -122,7 +121,7 @@ async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | u
     const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
     return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
   }
-  if (/^\{\w+:.*\}$/.test(typed) && isInteractiveRun(run)) {
+  if (/^\{\w+:.*\}$/.test(typed)) {
     const message = `the shell may have removed double quotes from ${quoted(typed)}`;
     const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'; if you mean it, put -- before the value`;
     return { check: 'lost-quotes', message, hint };

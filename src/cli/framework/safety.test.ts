@@ -104,6 +104,19 @@ it.each(['get a --at', 'history a --since', 'revert a --to', 'events --since'])(
   },
 );
 
+it.each([
+  ['delete tmp/', 'folder-as-key'],
+  ['delete tmp/*', 'literal-wildcard'],
+  ['delete -y --prefix tmp/*', 'literal-wildcard'],
+])('"%s" deletes nothing, which fails only in strict mode', async (line, check) => {
+  await node.run('set tmp/a 1');
+  const stderr = expect.stringContaining(`[${check}]`);
+  expect(await node.run(line)).toMatchObject({ exit: 0, stderr });
+  expect(await node.run(`${line} -q --strict`)).toEqual({ exit: 2, stdout: '', stderr });
+  expect((await node.run(`${line} --strict --if-exists`)).exit).toBe(0);
+  expect(await keys()).toBe('tmp/a\n');
+});
+
 it('rejects an invalid MOKV_STRICT even if no check fails', async () => {
   const { exit, stderr } = await node.run('set a 1', { environment: { strict: 'on' } });
   expect([exit, stderr]).toEqual([2, 'mokv: MOKV_STRICT: expected true or false, got "on"\n']);

@@ -41,5 +41,5 @@ it.each([
   expect(await at.shows('Not saved')).toMatch(note);
   await at.shows('greeting = mine2');
   await at.press(save);
-  await expect.poll(() => lines[1]).toBe(`set ${flags} greeting mine2`);
+  await expect.poll(() => lines[1]).toBe(`set ${flags} -- greeting mine2`);
 });

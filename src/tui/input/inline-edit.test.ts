@@ -22,7 +22,7 @@ function commands(): readonly string[] {
 }
 
 it.each([
-  ['i', 'run set --if-rev 7 --keep-ttl greeting "the value5m"'],
+  ['i', 'run set --if-rev 7 --keep-ttl -- greeting "the value5m"'],
   ['R', 'run rename greeting greeting5m'],
   ['T', 'run ttl --set 5m greeting'],
 ])(
@@ -59,7 +59,7 @@ it('shows pasted lines as lines, and edits them', async () => {
   await at.press(`\r${confirm}`);
   await expect
     .poll(commands)
-    .toEqual(['run set --if-rev 7 --keep-ttl greeting "the! value\\ntwo"']);
+    .toEqual(['run set --if-rev 7 --keep-ttl -- greeting "the! value\\ntwo"']);
 });
 
 it.each([
@@ -74,7 +74,7 @@ it.each([
 
 it('saves a value that is typed ahead together with its confirmation', async () => {
   await at.press('i', `!\r${confirm}`);
-  await expect.poll(commands).toEqual(['run set --if-rev 7 --keep-ttl greeting "the value!"']);
+  await expect.poll(commands).toEqual(['run set --if-rev 7 --keep-ttl -- greeting "the value!"']);
 });
 
 it('stays in the dialog when more lines arrive there', async () => {

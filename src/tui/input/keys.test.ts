@@ -291,9 +291,9 @@ describe('keys', () => {
   }
 
   it.each([
-    [['n', 'a/b', enter, 'one two', enter], 'set --if-absent a/b "one two"'],
-    [['n', 'a', enter, '\x1b[200~1\r2\x1b[201~', enter], 'set --if-absent a "1\\n2"'],
-    [['i-added\r'], 'set --if-rev 7 --keep-ttl greeting "the value-added"'],
+    [['n', 'a/b', enter, 'one two', enter], 'set --if-absent -- a/b "one two"'],
+    [['n', 'a', enter, '\x1b[200~1\r2\x1b[201~', enter], 'set --if-absent -- a "1\\n2"'],
+    [['i-added\r'], 'set --if-rev 7 --keep-ttl -- greeting "the value-added"'],
     [['C', '2', enter], 'copy greeting greeting2'],
     [['R', '\x15', 'x', enter], 'rename greeting x'],
     [['T', '5', enter, 'm', enter], 'ttl --set 5m greeting'],

@@ -25,15 +25,15 @@ export interface Change {
 
 /**
  * Builds a conditional `set` command. With `revision`, the key must still be at that revision, and its TTL is
- * preserved. Without `revision`, the key must not exist.
+ * preserved. Without `revision`, the key must not exist. No shell was involved, so `--` skips the checks of spelling.
  */
 export function setKey(key: string, value: string, revision: number | undefined): Change {
   const isNew = revision === undefined;
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
   return {
     title: `Set ${key}`,
-    command: buildCommand(`set ${flags}`, key, value),
-    retry: buildCommand(`set ${flags}`, `~/${key}`, value),
+    command: `set ${flags} -- ${joinCommands([[key, value]])}`,
+    retry: `set ${flags} -- ${joinCommands([[`~/${key}`, value]])}`,
     selectAfter: isNew ? key : undefined,
   };
 }

@@ -4,6 +4,7 @@ import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import type { Risk } from '../../../shared/safety-checks.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { folderCandidates, folderHint, showsHints } from '../../advice/folder-hint.ts';
@@ -21,12 +22,14 @@ import {
   revisionCondition,
 } from '../../framework/arguments/write-options.ts';
 import type { Run } from '../../framework/command-context.ts';
+import { isStrict } from '../../framework/environment.ts';
 import {
   formatWriteResult,
   printNote,
   printResult,
   type Result,
 } from '../../framework/output/output.ts';
+import { warnOrRefuse } from '../../framework/safety.ts';
 import { withDoneCount } from '../shared/keys/change-selected.ts';
 
 export const deleteKeysFlags = [
@@ -51,6 +54,7 @@ export async function deleteKeys(
   keys: readonly string[],
 ): Promise<void> {
   const { options } = run;
+  const isChecked = showsHints(run) || isStrict(run.environment);
   const { deleted, absent, revision, isKnown, suggestion } = await withClient(
     run,
     async (client, call) => {
@@ -61,24 +65,40 @@ export async function deleteKeys(
       const done = await deleteEach(run, client, each, write);
       const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
       const absent = done.deleted === 0 ? done.absent : folderCandidates(run, done.absent);
-      const candidates = isKnown && !options.ifExists && showsHints(run) ? absent : [];
+      const candidates = isKnown && !options.ifExists && isChecked ? absent : [];
       const hintRequest = { keys: candidates, command: 'delete -r' };
       return { ...done, isKnown, suggestion: await folderHint(run, client, call, hintRequest) };
     },
   );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
+  const missing =
+    isKnown && absent.length > 0 && !options.ifExists
+      ? keysNotFound(run, 'delete', absent, suggestion)
+      : undefined;
+  const risk = deleted === 0 ? missedRisk(missing, absent, suggestion !== undefined) : undefined;
+  warnOrRefuse(run, risk);
   // If the argument was a folder and nothing was deleted, don't print "OK" on a terminal, where it would suggest that
   // the folder is gone.
   if (!(suggestion && deleted === 0 && run.stdout.isTTY))
     await printDeleted(run, deleted, { text: formatWriteResult(revision), record });
-  if (!isKnown) return;
-  const missing =
-    absent.length > 0 && !options.ifExists
-      ? keysNotFound(run, 'delete', absent, suggestion)
-      : undefined;
+  if (!isKnown || risk) return;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
   if (note !== '') await printNote(run, note, missing?.hint);
+}
+
+/** Explains why nothing was deleted, if the names look like a folder or a pattern. */
+export function missedRisk(
+  missing: MokvError | undefined,
+  names: readonly string[],
+  isFolder = false,
+): Risk | undefined {
+  if (!missing?.hint || !(isFolder || names.some((name) => name.includes('*')))) return undefined;
+  return {
+    check: isFolder ? 'folder-as-key' : 'literal-wildcard',
+    message: `${missing.message}; nothing was deleted`,
+    hint: `if you mean it, add --if-exists; ${missing.hint}`,
+  };
 }
 
 /** Prints the result, or the expected result with --dry-run. */

@@ -22,9 +22,10 @@ import { noteFlag } from '../../framework/arguments/write-options.ts';
 import { defineCommand, type LocalRun, type Run } from '../../framework/command-context.ts';
 import { commandAtRoot } from '../../framework/output/key-to-paste.ts';
 import { printNote, printWarning } from '../../framework/output/output.ts';
+import { warnOrRefuse } from '../../framework/safety.ts';
 import { changeSelected } from '../shared/keys/change-selected.ts';
 import { resolveTree } from '../shared/trees/tree-flags.ts';
-import { deleteKeys, deleteKeysFlags, printDeleted } from './delete-keys.ts';
+import { deleteKeys, deleteKeysFlags, missedRisk, printDeleted } from './delete-keys.ts';
 
 const flags = [
   flag(
@@ -144,9 +145,11 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
     : deleteRange(run, range).catch((error: unknown) => deleteInBatches(run, selection, error)));
   const none = deleted === 0 ? emptySelectionError(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
+  const risk = ifExists ? undefined : missedRisk(none, [selection.range.prefix ?? '']);
+  warnOrRefuse(run, risk);
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
-  if (!none || ifExists || !(none.hint || run.options.recursive)) return;
+  if (!none || risk || ifExists || !(none.hint || run.options.recursive)) return;
   const { prefix = '' } = selection.range;
   const hint =
     none.hint ?? (await withClient(run, (client, call) => slashHint(run, client, call, prefix)));

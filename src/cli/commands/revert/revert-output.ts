@@ -53,7 +53,11 @@ export async function printExplanation(
     (scope.key ?? scope.range.prefix) &&
     `to find another revision for --to: ${suggestCommand(run, 'history', scope)}`;
   const warning = `nothing to revert: ${explainEmptyPlan(revert)}`;
-  await printWarning(run, warning, skipped.length > 0 ? undefined : hint);
+  await printWarning(
+    run,
+    warning,
+    skipped.length + reversal.warnings.length > 0 ? undefined : hint,
+  );
 }
 
 /** Builds a suggested command line for a hint. */
