@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readSnapshotData } from '../../src/api/snapshot-file.ts';
 import { errorFromStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
@@ -13,10 +13,9 @@ import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { KeyLoad } from '../support/processes/key-load.ts';
 import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
 import {
-  buildReleased,
   hasReleased,
-  type ReleasedBuild,
   releasedCommits,
+  releasedProgram,
   releasedSamples,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
@@ -50,20 +49,17 @@ for (const commit of releasedCommits) {
   });
 }
 
-type Release = Pick<ReleasedBuild, 'path'>;
+interface Release {
+  readonly path: string;
+}
 
-/** Builds the release once, before the first test of the current suite. */
+/** Builds the release before the first test of the current suite. */
 function buildForSuite(commit: string): Release {
-  let build: ReleasedBuild;
+  const release = { path: '' };
   beforeAll(async () => {
-    build = await buildReleased(commit);
+    release.path = await releasedProgram(commit);
   });
-  afterAll(() => build.remove());
-  return {
-    get path() {
-      return build.path;
-    },
-  };
+  return release;
 }
 
 function upgradesFrom(commit: string, released: Release): void {

@@ -1,10 +1,13 @@
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -41,6 +44,33 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** Whether the commit is available locally. It is missing from shallow clones and source archives. */
 export function hasReleased(commit: string, what: string): boolean {
   return canRun('git-history', what, ['git', '-C', root, 'cat-file', '-e', `${commit}^{commit}`]);
+}
+
+/** `npm ci` empties this directory, so a cached build never outlives the modules that it links to. */
+const cache = join(root, 'node_modules/.cache/mokv-releases');
+
+/** Returns the path of a release's mokv.js. All tests share one build of each release. */
+export async function releasedProgram(commit: string): Promise<string> {
+  const home = join(cache, commit);
+  const program = join(home, 'dist/mokv.js');
+  if (existsSync(program)) return program;
+  // Node does not run TypeScript under node_modules, so build elsewhere.
+  const build = await buildReleased(commit);
+  const draft = `${home}.${randomUUID()}`;
+  try {
+    for (const name of ['dist', 'node_modules', 'package.json']) {
+      const options = { recursive: true, verbatimSymlinks: true };
+      cpSync(join(build.path, '../..', name), join(draft, name), options);
+    }
+    renameSync(draft, home);
+  } catch (error) {
+    // Another worker may have finished the same build first.
+    if (!existsSync(program)) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+    build.remove();
+  }
+  return program;
 }
 
 export interface ReleasedBuild {
@@ -80,8 +110,8 @@ export async function buildCheckout(checkout: string, signal?: AbortSignal): Pro
   return join(checkout, 'dist/mokv.js');
 }
 
-/** Dependencies to skip. 321f01d does not bundle @grpc/reflection and loads it only with --reflection. */
-const unneeded = ['@grpc/reflection'];
+/** Large tools that a build does not use, and @grpc/reflection, which 321f01d loads only with --reflection. */
+const unneeded = ['@biomejs/biome', 'knip', 'node', 'vitest', '@grpc/reflection'];
 
 /** Symlinks this checkout's modules where their versions match the release, which halves the build time. */
 async function provideModules(home: string, signal?: AbortSignal): Promise<void> {

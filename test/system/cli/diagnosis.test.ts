@@ -11,7 +11,7 @@ import { corruptValue, newestFileIn } from '../../support/processes/broken-node.
 import { currentProgram, type NodeProcess } from '../../support/processes/mokv-process.ts';
 import { createGossipCluster } from '../../support/processes/node-clusters.ts';
 import { PortForward } from '../../support/processes/port-forward.ts';
-import { buildReleased, hasReleased } from '../../support/processes/released-build.ts';
+import { hasReleased, releasedProgram } from '../../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 
 /** A fault on n3, in a cluster with n1 as the leader. */
@@ -297,7 +297,7 @@ async function startCluster({ flags = [], release }: Setup = {}) {
     await rm(home, { recursive: true });
   });
   const n3 = nodes[2] as NodeProcess;
-  const program = release ? (await buildReleased(release, { parent: home })).path : currentProgram;
+  const program = release ? await releasedProgram(release) : currentProgram;
   for (const node of nodes) node.program = program;
   const run = (line: string, index = 0) =>
     runCommand(line.split(' '), { environment: { home, endpoints: nodes[index]?.endpoint } });

@@ -13,7 +13,7 @@ import {
   NodeProcess,
 } from '../../support/processes/mokv-process.ts';
 import { type LabMachine, NetworkLab } from '../../support/processes/network-lab.ts';
-import { buildReleased, hasReleased } from '../../support/processes/released-build.ts';
+import { hasReleased, releasedProgram } from '../../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
@@ -127,8 +127,7 @@ const released = '321f01d';
 it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurrent(
   'a watch fails over from a partitioned or frozen node, and reports when none is available',
   async (context) => {
-    const build = await buildReleased(released);
-    context.onTestFinished(build.remove);
+    const program = await releasedProgram(released);
     const { machines } = await createLab(context);
     const { nodes, run, env } = await startCluster(context, machines);
     const client = machines.at(-1) as LabMachine;
@@ -153,7 +152,7 @@ it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurr
     };
 
     await block('add', client, 1);
-    const [watch, old] = [start(), start({ program: build.path })];
+    const [watch, old] = [start(), start({ program })];
     for (const one of [watch, old]) await one.printed('watching');
     await block('del', client, 1);
     const serving = () =>
