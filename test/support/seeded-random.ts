@@ -18,3 +18,9 @@ export function seededRandom(seed: number): Random {
   for (let warmUp = 0; warmUp < 12; warmUp += 1) next();
   return next;
 }
+
+/** Parses one seed, or a range such as 100-399. */
+export function seedsIn(range: string): number[] {
+  const [first = 1, last = first] = range.split('-').map(Number);
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+}

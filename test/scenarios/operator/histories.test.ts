@@ -1,12 +1,12 @@
 import { it } from 'vitest';
 import { isLongRun } from '../../support/run-length.ts';
+import { seedsIn } from '../../support/seeded-random.ts';
 import { createModelFleet } from './model-fleet.ts';
 import { runHistory } from './run-history.ts';
-import { historySeeds } from './seeds.ts';
 
 const steps = isLongRun || process.env.MOKV_HISTORY_SEEDS ? 40 : 15;
 
-it.each(historySeeds(isLongRun ? '11-18' : '18'))(
+it.each(seedsIn(process.env.MOKV_HISTORY_SEEDS ?? (isLongRun ? '11-18' : '18')))(
   'the members agree after a random operator history, seed %i',
   async (seed) => {
     await using fleet = await createModelFleet(seed);

@@ -28,6 +28,11 @@ function grouped(pairs: readonly (readonly [string, string])[]): [string, string
 /** Returns the facts in a frozen list that no longer hold. An optional field is allowed to become required. */
 export function brokenFacts(frozen: string, present: readonly Fact[]): string[] {
   const kept = new Set(present.map(([subject, item]) => `${subject}: ${item}`));
+  return parseList(frozen).filter((fact) => !kept.has(fact) && !kept.has(fact.replace('?:', ':')));
+}
+
+/** Returns each fact of a frozen list as `subject: item`. */
+export function parseList(frozen: string): string[] {
   return frozen
     .trimEnd()
     .split('\n')
@@ -36,6 +41,5 @@ export function brokenFacts(frozen: string, present: readonly Fact[]): string[] 
       return subjects
         .split(', ')
         .flatMap((one) => items.split(' ').map((item) => `${one}: ${item}`));
-    })
-    .filter((fact) => !kept.has(fact) && !kept.has(fact.replace('?:', ':')));
+    });
 }

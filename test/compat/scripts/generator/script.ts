@@ -1,0 +1,92 @@
+import type { Release } from '../release.ts';
+import type { Step, Store, Write } from '../step.ts';
+import { Config } from './config.ts';
+import { Dice } from './dice.ts';
+import * as keys from './key-steps.ts';
+import * as programs from './program-steps.ts';
+import { type Habits, newKey, type Scene, type StepWriter } from './scene.ts';
+import * as trees from './tree-steps.ts';
+import { prefixFamilies, randomValue, secretFields } from './vocabulary.ts';
+
+/** Each step costs two processes, so most go to the commands that interpret their input. */
+const stepWriters: readonly (readonly [weight: number, writer: StepWriter])[] = [
+  [18, trees.apply],
+  [2, trees.revert],
+  [3, trees.moveTree],
+  [2, trees.diff],
+  [2, trees.importKeys],
+  [2, trees.exportKeys],
+  [3, programs.repl],
+  [3, programs.run],
+  [1, programs.txn],
+  [1, programs.batch],
+  [3, keys.set],
+  [2, keys.remove],
+  ...[keys.get, keys.list, keys.count, keys.exists, keys.incr, keys.moveKey, keys.history].map(
+    (writer) => [1, writer] as const,
+  ),
+];
+
+/** A random script for one release. It depends only on the seed and on what that release has stored. */
+export class Script {
+  readonly #release: Release;
+  readonly #dice: Dice;
+  readonly #config: Config;
+  readonly #habits: Habits;
+  readonly #prefixes: readonly string[];
+  #prefix: string;
+  #lastCommand: string | undefined;
+
+  constructor(release: Release, seed: number) {
+    this.#release = release;
+    // Each release gets another script, so that a seed covers more of the build under test.
+    this.#dice = new Dice(seed + Number.parseInt(release.commit, 16));
+    this.#config = new Config(this.#dice);
+    this.#habits = trees.randomHabits(this.#dice, release);
+    this.#prefixes = this.#dice.pick(prefixFamilies);
+    this.#prefix = this.#dice.pick(this.#prefixes);
+  }
+
+  nextStep(store: Store): Step {
+    const dice = this.#dice;
+    if (dice.chance(0.1)) this.#prefix = dice.pick(this.#prefixes);
+    if (this.#lastCommand === 'apply')
+      dice.repeat(1, dice.pick([1, 1, 3]), () => this.#config.edit());
+    const scene = this.#scene(store);
+    const hasKeys = [...store.keys.keys()].some((key) => key.startsWith(scene.prefix));
+    for (;;) {
+      const step = (hasKeys ? this.#nextWriter() : trees.apply)(scene);
+      if (!this.#release.supports(step.args)) continue;
+      this.#lastCommand = step.args[0];
+      return step;
+    }
+  }
+
+  /** What other clients write between two steps: a secret for each list item or for one section, or their own key. */
+  nextWrites(store: Store): Write[] {
+    const dice = this.#dice;
+    if (!dice.chance(0.3)) return [];
+    const keys = [...store.keys.keys()].filter((key) => key.startsWith(this.#prefix));
+    const folders = [...new Set(keys.flatMap((key) => key.match(/^.*\/(?=.)/) ?? []))];
+    const items = folders.filter((folder) => /\/\d+\/$/.test(folder));
+    const owners = dice.pick([items, items, items, folders.slice(-1), []]);
+    const field = dice.pick(secretFields);
+    const written =
+      owners.length > 0 ? owners.map((folder) => folder + field) : [newKey(this.#scene(store))];
+    const expiry = dice.chance(0.1) ? { ttl: '1h' as const } : {};
+    return written.map((key) => ({ op: 'set', key, value: randomValue(dice), ...expiry }));
+  }
+
+  /** A deployment is often followed by its rollback. */
+  #nextWriter(): StepWriter {
+    const isRollback = this.#lastCommand === 'apply' && this.#dice.chance(0.4);
+    return isRollback ? trees.revert : this.#dice.weighted(stepWriters);
+  }
+
+  #scene(store: Store): Scene {
+    const prefix = this.#prefix;
+    const otherPrefixes = this.#prefixes.filter((other) => other !== prefix);
+    const [dice, release, config] = [this.#dice, this.#release, this.#config];
+    return { dice, release, config, habits: this.#habits, store, prefix, otherPrefixes };
+  }
+}
