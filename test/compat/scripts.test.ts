@@ -36,17 +36,29 @@ for (const commit of MOKV_SCRIPT_RELEASE ? [MOKV_SCRIPT_RELEASE] : releasedCommi
   });
 }
 
-// Shows that the test can fail. After a change to the generator, find another seed with MOKV_SCRIPT_BUILD=20fae4b.
-it.runIf(!MOKV_SCRIPT_SEEDS && hasReleased('20fae4b', 'the scripts for a known break'))(
-  'finds that 0.4 refused an edit of a list item that 0.3 applied',
-  async () => {
-    const [release, program] = [new Release('c18bc58'), await releasedProgram('20fae4b')];
-    const breaks = await findBreaks({ release, program, seed: 1, steps: 20 });
-    // 0.4 had no check codes. Even with the code, no exception may excuse the refusal.
-    const refusals = breaks
-      .filter(({ current }) => current.stderr.includes('list item would inherit'))
-      .map((one) => ({ ...one, current: { ...one.current, stderr: '[wrong-list-item]' } }));
-    expect(refusals.map(isExcused)).toContain(false);
+/** After a change to the generator, find other seeds with MOKV_SCRIPT_BUILD=20fae4b. */
+const knownBreaks = [
+  { seed: 10, steps: 3, refusals: ['would also delete'] },
+  { seed: 22, steps: 13, refusals: ['would also revert', 'list item would inherit'] },
+  { seed: 299, steps: 10, refusals: ['looks like a rename'] },
+];
+
+describe.runIf(!MOKV_SCRIPT_SEEDS && hasReleased('20fae4b', 'the scripts for known breaks'))(
+  'a script for 0.3',
+  () => {
+    it.each(knownBreaks)(
+      'finds that 0.4 wrongly refuses with $refusals',
+      async ({ refusals, ...script }) => {
+        const program = await releasedProgram('20fae4b');
+        const breaks = await findBreaks({ release: new Release('c18bc58'), program, ...script });
+        // 0.4 had no check codes. Even with one, no exception may excuse these refusals.
+        const stderr = '[wrong-list-item] [sibling-tree]';
+        const messages = breaks
+          .filter((one) => !isExcused({ ...one, current: { ...one.current, stderr } }))
+          .map(({ current }) => current.stderr);
+        for (const refusal of refusals) expect(messages.join('')).toContain(refusal);
+      },
+      timeoutMs,
+    );
   },
-  timeoutMs,
 );

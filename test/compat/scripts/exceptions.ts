@@ -119,7 +119,8 @@ function inheritsFromOtherItem({ step, before }: Divergence): boolean {
 
 /** Whether the step deletes a key of a longer prefix, which no earlier step has written with the step's own. */
 function prunesOtherTree({ step, before, released, past }: Divergence): boolean {
-  const { prefix = '' } = step;
+  const { prefix } = step;
+  if (prefix === undefined) return false;
   const siblings = prefixFamilies.flat().filter((other) => other.length > prefix.length);
   const ownKeys = past
     .filter((earlier) => earlier.step.prefix === prefix)

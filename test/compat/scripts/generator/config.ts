@@ -52,8 +52,8 @@ export class Config {
       [1, () => this.#removeField(isSection(item) && dice.chance(0.5) ? item : section)],
       [1, () => this.#addSection()],
       [2, () => delete this.tree[name]],
-      [4, () => this.#replaceSection()],
-      [2, () => this.#rename(name)],
+      [5, () => this.#replaceSection()],
+      [3, () => this.#rename(name)],
       [1, () => list.splice(dice.between(0, list.length), 0, this.#newItem(item))],
       [1, () => list.splice(position, 1)],
       [1, () => list.reverse()],
@@ -89,8 +89,8 @@ export class Config {
   }
 
   #addSection(): void {
-    // Half of the sections are feature flags.
-    const section: Section = this.#dice.chance(0.5) ? { enabled: 'true' } : {};
+    // Most sections are feature flags.
+    const section: Section = this.#dice.chance(0.6) ? { enabled: 'true' } : {};
     if (!section.enabled) this.#dice.repeat(1, 3, () => this.#setField(section));
     this.tree[this.#dice.pick(sectionNames)] = section;
   }

@@ -35,7 +35,8 @@ export class Script {
   readonly #habits: Habits;
   readonly #prefixes: readonly string[];
   #prefix: string;
-  #lastCommand: string | undefined;
+  /** A deployment is often followed immediately by its rollback. */
+  #isRollback = false;
 
   constructor(release: Release, seed: number) {
     this.#release = release;
@@ -49,15 +50,15 @@ export class Script {
 
   nextStep(store: Store): Step {
     const dice = this.#dice;
-    if (dice.chance(0.1)) this.#prefix = dice.pick(this.#prefixes);
-    if (this.#lastCommand === 'apply')
-      dice.repeat(1, dice.pick([1, 1, 3]), () => this.#config.edit());
+    if (!this.#isRollback && dice.chance(0.1)) this.#prefix = dice.pick(this.#prefixes);
     const scene = this.#scene(store);
     const hasKeys = [...store.keys.keys()].some((key) => key.startsWith(scene.prefix));
     for (;;) {
       const step = (hasKeys ? this.#nextWriter() : trees.apply)(scene);
       if (!this.#release.supports(step.args)) continue;
-      this.#lastCommand = step.args[0];
+      this.#isRollback = step.args[0] === 'apply' && dice.chance(0.4);
+      if (step.args[0] === 'apply')
+        dice.repeat(1, dice.pick([1, 1, 1, 3]), () => this.#config.edit());
       return step;
     }
   }
@@ -65,7 +66,7 @@ export class Script {
   /** What other clients write between two steps: a secret for each list item or for one section, or their own key. */
   nextWrites(store: Store): Write[] {
     const dice = this.#dice;
-    if (!dice.chance(0.3)) return [];
+    if (this.#isRollback || !dice.chance(0.3)) return [];
     const keys = [...store.keys.keys()].filter((key) => key.startsWith(this.#prefix));
     const folders = [...new Set(keys.flatMap((key) => key.match(/^.*\/(?=.)/) ?? []))];
     const items = folders.filter((folder) => /\/\d+\/$/.test(folder));
@@ -77,9 +78,8 @@ export class Script {
     return written.map((key) => ({ op: 'set', key, value: randomValue(dice), ...expiry }));
   }
 
-  /** A deployment is often followed by its rollback. */
   #nextWriter(): StepWriter {
-    const isRollback = this.#lastCommand === 'apply' && this.#dice.chance(0.4);
+    const isRollback = this.#isRollback && this.#release.supports(['revert']);
     return isRollback ? trees.revert : this.#dice.weighted(stepWriters);
   }
 

@@ -19,12 +19,12 @@ import { sectionNames } from './vocabulary.ts';
 const exportFormats = [formats.mokvExport, formats.consulExport, formats.etcdExport];
 
 export function randomHabits(dice: Dice, release: Release): Habits {
-  return { format: randomFormat(dice, release), prunes: dice.chance(0.5) };
+  return { format: randomFormat(dice, release), prunes: dice.chance(0.6) };
 }
 
 /** Mostly sticks to a habit, so that a file is usually a small edit of what is stored. */
 function habitsOf({ dice, release, habits }: Scene): Habits {
-  return dice.chance(0.75) ? habits : randomHabits(dice, release);
+  return dice.chance(0.85) ? habits : randomHabits(dice, release);
 }
 
 function randomFormat(dice: Dice, release: Release): formats.Format {
@@ -121,5 +121,11 @@ export const revert: StepWriter = (scene) => {
     [2, [key, ...dice.maybe(0.3, ['--to', revision])]],
     [1, ['--undo', revision, ...dice.maybe(0.4, '--force', '--whole')]],
   ]);
-  return { args: ['revert', ...selection, ...planFlags(scene)] };
+  return {
+    args: [
+      'revert',
+      ...selection,
+      ...new Set([...dice.maybe(0.4, '--dry-run'), ...planFlags(scene)]),
+    ],
+  };
 };
