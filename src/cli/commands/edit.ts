@@ -139,7 +139,7 @@ async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
   const request = { keys: [key], command: 'list' };
   const found = await withClient(run, (client, call) => folderHint(run, client, call, request));
   if (found === undefined) return undefined;
-  const hint = `${found}; if you mean it, put -- before the key`;
+  const hint = `if you mean it, put -- before the key; ${found}`;
   return { check: 'folder-as-key', message: `this creates a key named ${quoted(key)}`, hint };
 }
 

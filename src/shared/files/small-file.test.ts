@@ -47,6 +47,7 @@ describe('readSmallFile', () => {
       'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
+      'src/supervisor/delivery/directory-claim.ts',
       'src/supervisor/delivery/staged-file.ts',
       'src/supervisor/process/process-table.ts',
     ]);

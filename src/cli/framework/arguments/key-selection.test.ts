@@ -77,7 +77,7 @@ describe('--prefix and --match', () => {
 });
 
 describe('a pattern in place of a key or a prefix', () => {
-  const stderr = expect.stringMatching(/^mokv: .*\nhint: to match a pattern: mokv \w+ --match '/);
+  const stderr = expect.stringMatching(/^mokv: .*\nhint: .*to match a pattern: mokv \w+ --match '/);
 
   it('is rejected where an empty result would be misleading', async () => {
     await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
