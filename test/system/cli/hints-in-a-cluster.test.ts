@@ -30,9 +30,11 @@ describe('the suggested fix in a three-node cluster', () => {
     await rm(home, { recursive: true });
   });
 
-  // n3 restarts with the wrong gossip key; otherwise the leader would re-add it automatically.
+  // The leader recognizes the new data directory through Raft, so even the wrong gossip key does not prevent this.
   it('recovers a voter that has lost its disk', async () => {
     await write('a');
+    const hasDirectoryId = () => /"id":"n3"[^}]*"directoryId"/.test(nodeNamed('n1').log);
+    await until('the directory of n3 to be recorded', async () => hasDirectoryId() || undefined);
     await nodeNamed('n3').end('SIGKILL');
     await rm(join(home, 'n3'), { recursive: true });
     const { remedy } = await finding('n3, a voter, is unreachable');
@@ -40,7 +42,11 @@ describe('the suggested fix in a three-node cluster', () => {
     await writeFile(key, Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 });
     nodes[2] = nodeNamed('n3').with(flagsIn(remedy), '--gossip-key-file', key);
     nodeNamed('n3').spawn();
-    await follow((await finding('n3, a voter, has lost its disk and cannot vote')).remedy);
+    await finding('n3 has the wrong gossip key');
+    await until(
+      'n3 to vote',
+      async () => nodeNamed('n3').log.includes('this node votes from now on') || undefined,
+    );
     expect((await nodeNamed('n3').run(['get', 'a'])).stdout).toBe('value-of-a');
   });
 

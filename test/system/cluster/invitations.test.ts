@@ -103,7 +103,8 @@ it('starts with the policy and gossip key that the cluster changed to after init
   for (const step of ['install', 'use'])
     expect(await first.run(['gossip', 'keys', step, key])).toMatchObject({ code: 0 });
   await start(second);
-  expect(await read(second, 'policy.csv')).toBe(policy);
+  // Once the cluster has adopted its policy, the node installs it from the log, after it has started.
+  await expect.poll(() => read(second, 'policy.csv')).toBe(policy);
   expect(await read(second, 'gossip.key')).toBe(await read(first, 'gossip.key'));
   await expect.poll(() => read(second, 'managed.yaml')).not.toContain('invited-by');
   expect((await second.run(['get', 'greeting'])).stdout).toContain('hello');
