@@ -148,8 +148,9 @@ A command counts as a script if stdin or stderr is not a terminal, or if it is g
 Commands that change nothing, such as \`diff\` or a dry run, and commands that run unattended, such as \`run\`, warn
 instead of asking.
 
-A refusal exits with code 2, and answering no exits with code 9. Neither changes anything. Each message ends with the
-code of its check in brackets, and a JSON error has it in \`check\`. The codes are stable.
+A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
+\`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and
+a JSON error has it in \`check\`. The codes are stable.
 
 A node never asks. It logs a warning, or in strict mode exits with code 78 (\`mokv init\` exits with code 2).
 
