@@ -35,6 +35,11 @@ export const styles = {
   name: { color: 'cyan' },
   string: { color: 'green' },
   literal: { color: 'magenta' },
+  // The lines of a diff, and the words in them that changed.
+  added: { color: 'green' },
+  removed: { color: 'red' },
+  addedWord: { color: 'green', inverse: true },
+  removedWord: { color: 'red', inverse: true },
   // A search match.
   match: { color: 'magenta', bold: true, underline: true },
   /** The selected search match, or the text cursor. */
