@@ -1,6 +1,4 @@
-import type { mokv } from '../../api/gen/messages.js';
-import { formatBytes, formatDays, formatMicros, formatSize } from '../../shared/text/quantity.ts';
-import { buildText } from '../../shared/version.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
 import { authorLine } from '../../terminal/author-line.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import {
@@ -12,14 +10,14 @@ import {
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { KeyEntry } from '../lists/keys.ts';
-import type { NodeRow } from '../lists/nodes.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { KeyVersion } from '../state/model.ts';
-import { hasViewFocus, listedVersions, shownCluster, showsValues } from '../state/selectors.ts';
+import { hasViewFocus, listedVersions, showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
 import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
+import { nodeLines } from './node-detail.ts';
 import type { TextPaneProps } from './pane.tsx';
 import { formatKeyMetadata } from './preview.tsx';
 import { renderValueLines } from './render-value.ts';
@@ -95,46 +93,6 @@ function listedEntry(
   return latest === undefined || isOlder ? entry : undefined;
 }
 
-function nodeLines(state: DashboardState, id: string): readonly Line[] {
-  const row = shownCluster(state)?.nodes.find((node) => node.id === id);
-  const detail = state.nodeDetail.latest?.value;
-  return [
-    ...(row ? rowFields(row) : []),
-    ...(detail?.id === id ? processFields(detail.info, state.nowMs) : []),
-  ];
-}
-
-function rowFields(row: NodeRow): readonly Line[] {
-  const { raft, gossip, addr, problem, appliedIndex, lag, ready, drained } = row;
-  return [
-    ...(problem === undefined ? [] : [plain(`! ${problem}`, 'bad')]),
-    field('address', addr),
-    field('raft', raft ?? 'not in the configuration'),
-    field('gossip', gossip),
-    field('applied', ready === undefined ? '-' : `${appliedIndex}, ${lag ?? '-'} behind`),
-    field('ready', ready === undefined ? '-' : ready ? 'yes' : 'no'),
-    ...(drained ? [field('drained', 'yes')] : []),
-  ];
-}
-
-function processFields(detail: mokv.v1.NodeInfoResponse, nowMs: number): readonly Line[] {
-  return [
-    field('version', `${buildText(detail)}, Node ${detail.nodeVersion}, pid ${detail.pid}`),
-    field('memory', `${formatSize(detail.rssBytes)}, heap ${formatSize(detail.heapBytes)}`),
-    field('event loop p99', formatMicros(detail.loopDelayP99Us)),
-    field('log level', detail.logLevel),
-    ...detail.certificates.map(({ use, subject, expiryMs }) =>
-      field(`certificate ${use}`, `${subject}, ${formatDays((expiryMs ?? 0) - nowMs)} left`),
-    ),
-    plain('Configuration', 'strong'),
-    ...Object.keys(detail.configuration)
-      .sort()
-      .map((name) => field(name, detail.configuration[name])),
-    plain('Log', 'strong'),
-    ...detail.log.map((line) => plain(line)),
-  ];
-}
-
 function keyLines(
   state: DashboardState,
   { key, format, selected }: Extract<Detail, { type: 'key' }>,
@@ -180,8 +138,4 @@ function versionLines(
   const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'leader' : 'dim');
   const text = change.type === 'set' ? shown(change.value) : `(${change.type})`;
   return [[...name, ...authorLine(author)], plain(`    ${text}`, isSelected ? 'strong' : 'normal')];
-}
-
-function field(name: string, value = '-'): Line {
-  return [...plain(`${name.padEnd(23)} `, 'dim'), ...plain(value)];
 }
