@@ -67,7 +67,7 @@ it.each([small, large])(
 
 it('leaves a clicked row under the pointer', () => {
   const state = withManyKeys(small);
-  expect(cellOf(point(state, 'click', 'key17'), '▸key17').row).toBe(cellOf(state, 'key17').row);
+  expect(cellOf(point(state, 'click', 'key13'), '▸key13').row).toBe(cellOf(state, 'key13').row);
 });
 
 it('scrolls the pane under the pointer without moving the focus', () => {

@@ -47,6 +47,7 @@ function clickActions(
     case 'help':
     case 'draft':
     case 'detail':
+    case 'findings':
       return [{ type: 'promptAccepted' }];
     case 'load':
     case 'loadStrip':
@@ -128,6 +129,7 @@ function wheelActions(
     case 'load':
     case 'loadStrip':
     case 'draft':
+    case 'findings':
       return [];
     case 'log':
       return peekTable(kind, logPaneProps(state, area).table);

@@ -9,10 +9,11 @@ import { Console } from './console.tsx';
 import { detailPaneProps } from './detail-text.ts';
 import { Dialog } from './dialog.tsx';
 import { DraftPane } from './draft-pane.tsx';
+import { findingsPaneText } from './findings-text.ts';
 import { Footer, footerProps } from './footer.tsx';
 import { Header, headerProps, Tabs } from './header.tsx';
 import { HelpPane } from './help-pane.tsx';
-import { computeBands, isTiny } from './layout.ts';
+import { computeBands, contentArea, isTiny } from './layout.ts';
 import { LastEvent, ListPane } from './list-pane.tsx';
 import { listPaneProps, logPaneProps } from './list-props.ts';
 import { LoadPane, loadPaneProps } from './load-pane.tsx';
@@ -92,6 +93,8 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
       );
     case 'detail':
       return detail && <TextPane {...detailPaneProps(state, detail)} />;
+    case 'findings':
+      return <TextPane area={area} {...findingsPaneText(state, contentArea(area))} />;
     case 'preview':
       return <Preview {...previewProps(state, area)} />;
     case 'log':

@@ -2,6 +2,7 @@ import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { isLargeScreen } from '../state/subscriptions.ts';
+import { findingBlocks } from './findings-text.ts';
 
 /** A size in terminal cells. */
 export interface Area {
@@ -13,11 +14,13 @@ export interface Area {
  * The height of each row of panes, or 0 to hide it. Computed here because Ink measures only after rendering, and tables
  * need their size in advance to choose which rows and columns to show.
  */
-export type Bands = Readonly<Record<'tabs' | 'nodes' | 'strip' | 'view' | 'console', number>>;
+export type Bands = Readonly<
+  Record<'tabs' | 'nodes' | 'findings' | 'strip' | 'view' | 'console', number>
+>;
 
 export function computeBands(state: DashboardState): Bands {
   const { size, console, dialog, isZoomed } = state.ui;
-  const none = { tabs: 0, nodes: 0, strip: 0, view: 0, console: 0 };
+  const none = { tabs: 0, nodes: 0, findings: 0, strip: 0, view: 0, console: 0 };
   // The header and the footer take a line each.
   const body = size.rows - 2;
   if (dialog?.type === 'help') return { ...none, view: body };
@@ -30,7 +33,17 @@ export function computeBands(state: DashboardState): Bands {
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
   const strip = isLargeScreen(size) ? Math.max(Math.round(rest * 0.22), 5) : 0;
   const own = consoleHeight(state, rest - strip);
-  return { tabs, nodes, strip, view: rest - strip - own, console: own };
+  const findings = findingsHeight(state, rest - strip - own);
+  return { tabs, nodes, findings, strip, view: rest - strip - findings - own, console: own };
+}
+
+/** Returns the findings pane's height, or 0 if the cluster is healthy or there is no space for a finding and its fix. */
+function findingsHeight(state: DashboardState, available: number): number {
+  const { size, detail, view, prompt } = state.ui;
+  const lines = findingBlocks(state, size.columns - 4).flat().length;
+  const needsSpace = detail !== undefined || view === 'load' || prompt?.purpose.type === 'value';
+  const height = Math.min(lines + 2, Math.floor(available * (needsSpace ? 0.35 : 0.65)));
+  return height < 4 ? 0 : height;
 }
 
 /**

@@ -2,7 +2,16 @@ import type { DashboardState, ListView } from '../state/state.ts';
 import { type Area, computeBands, detailArea, split } from './layout.ts';
 
 type PaneKind =
-  ListView | 'load' | 'loadStrip' | 'preview' | 'log' | 'detail' | 'draft' | 'help' | 'console';
+  | ListView
+  | 'load'
+  | 'loadStrip'
+  | 'preview'
+  | 'log'
+  | 'detail'
+  | 'draft'
+  | 'help'
+  | 'console'
+  | 'findings';
 
 interface SizedPane {
   readonly kind: PaneKind;
@@ -17,10 +26,11 @@ export interface PlacedPane extends SizedPane {
 
 /** Lays out the panes in rows, top to bottom and left to right. Used for both rendering and mouse hit testing. */
 export function paneBands(state: DashboardState): readonly (readonly PlacedPane[])[] {
-  const { tabs, nodes, strip, view, console } = computeBands(state);
+  const { tabs, nodes, findings, strip, view, console } = computeBands(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
   const bands: readonly (readonly SizedPane[])[] = [
     nodes > 0 ? [{ kind: 'nodes', area: band(nodes) }] : [],
+    findings > 0 ? [{ kind: 'findings', area: band(findings) }] : [],
     strip > 0 ? stripPanes(state, band(strip)) : [],
     view > 0 ? viewPanes(state, band(view)) : [],
     console > 0 ? [{ kind: 'console', area: band(console) }] : [],

@@ -182,7 +182,7 @@ export const exampleCluster: ClusterState = {
   revision: 48_213,
   keys: 20_114,
   quorum: { voters: 3, healthy: 2, needed: 2, canLose: 0, isKnown: true },
-  findings: [{ code: 'unreachable', severity: 'warning', what, evidence: '', fix: '' }],
+  findings: [{ code: 'unreachable', severity: 'warning', what, evidence: '', fix: 'start n3' }],
   alarms: [what],
   nodes: exampleNodes,
   peers: examplePeers,

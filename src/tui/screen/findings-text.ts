@@ -1,0 +1,60 @@
+import { isProblem } from '../../client/health/assess.ts';
+import type { Finding } from '../../client/health/finding.ts';
+import { formatAge } from '../../shared/text/quantity.ts';
+import { devQuorumHint } from '../../terminal/dashboard-host.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { printable, wrapLine } from '../../terminal/terminal-text.ts';
+import { shownAtMs, shownCluster } from '../state/selectors.ts';
+import type { DashboardState } from '../state/state.ts';
+
+/**
+ * Returns the lines of each problem and its fix, worst first. Empty while no node responds, because the last findings
+ * may no longer be true.
+ */
+export function findingBlocks(state: DashboardState, width: number): readonly (readonly Line[])[] {
+  const cluster = state.connection.type === 'live' ? shownCluster(state) : undefined;
+  const { host, charset } = state.setup;
+  const isDevOutage = host === 'dev' && (cluster?.quorum.canLose ?? 0) < 0;
+  const wrap = (text: string, indent: number) => wrapLine(printable(text, charset), width - indent);
+  const linesOf = ({ code, severity, what, evidence, fix }: Finding): readonly Line[] => [
+    ...wrap(`${severity}: ${what}`, 0).map((text, at, { length }) => [
+      ...plain(text, severity === 'critical' ? 'bad' : 'warning'),
+      ...plain(at === length - 1 && evidence ? ` (${evidence})` : '', 'dim'),
+    ]),
+    ...wrap(isDevOutage && code === 'no-leader' ? devQuorumHint : fix, 6).map((text, at) => [
+      ...plain(at === 0 ? '  do: ' : '      ', 'strong'),
+      ...plain(text),
+    ]),
+  ];
+  return cluster?.findings.filter(isProblem).map(linesOf) ?? [];
+}
+
+/** Returns the findings that fit in the pane together with their fixes. The worst one is shown in any case. */
+export function findingsPaneText(
+  state: DashboardState,
+  { width, height }: { readonly width: number; readonly height: number },
+): { title: string; remarks: string[]; lines: Line[]; tag: string | undefined } {
+  const blocks = findingBlocks(state, width);
+  const fitting = blocks.filter((_, at) => blocks.slice(0, at + 1).flat().length <= height);
+  const hidden = blocks.length - Math.max(fitting.length, 1);
+  const more = hidden > 0 ? `${hidden} more` : 'more';
+  return {
+    title: 'Findings',
+    remarks: [`unhealthy for ${unhealthyText(state)}`],
+    lines: (fitting.length > 0 ? fitting : blocks).flat().slice(0, height),
+    tag: fitting.length < blocks.length ? `${more}: run doctor in the console` : undefined,
+  };
+}
+
+/** Formats the problem's duration, which is a lower bound unless the dashboard saw it begin. */
+function unhealthyText(state: DashboardState): string {
+  const atMs = shownAtMs(state);
+  const past = state.recordings.filter((one) => one.atMs <= atMs);
+  const healthy = past.findLastIndex(({ alarms }) => alarms.length === 0);
+  const first = past[healthy + 1];
+  const silentSince = (first?.nodes ?? []).flatMap(({ condition }) =>
+    condition.type === 'lost' ? (condition.heardAtMs ?? []) : [],
+  );
+  const sinceMs = Math.min(first?.atMs ?? atMs, ...silentSince);
+  return `${healthy < 0 ? 'at least ' : ''}${formatAge(atMs - sinceMs)}`;
+}
