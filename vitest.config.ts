@@ -60,7 +60,7 @@ const shortenedTests = [
   'src/node/kv/{apply-command,overdue-keys,request-ids,store}.test.ts',
   'src/node/kv/{retention/retention,snapshot/snapshot,snapshot/snapshot-history,tree/items}.test.ts',
   'src/node/{gossip/core/pool,maintenance/verification/contents-report,storage/restart}.test.ts',
-  'src/tui/{screen/dashboard,text/text}.test.ts',
+  'src/tui/{frame-writer,screen/dashboard,text/text}.test.ts',
   'test/contract/gossip-fuzz.test.ts',
   'test/scenarios/{operator/histories,trees/model}.test.ts',
   'test/sim/{sim,gossip-stalls}.test.ts',

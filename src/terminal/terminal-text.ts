@@ -6,13 +6,24 @@ export type Charset = 'unicode' | 'ascii';
 
 /** Characters whose width varies between terminals, such as joiners, variation selectors and line separators. */
 const variableWidth =
-  /[\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Cn}]|\p{Variation_Selector}|\p{Emoji_Modifier}/gu;
+  /[\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Cn}]|\p{Default_Ignorable_Code_Point}|\p{Emoji_Modifier}/gu;
+/**
+ * Characters that would merge with an adjacent space or border: a combining character without a base, and the few
+ * letters that attach to whatever follows them (Grapheme_Cluster_Break=Prepend, which regular expressions lack).
+ */
+const dangling =
+  /(?<=^|[ ─-╿])[\p{M}\p{Grapheme_Extend}\u0e33\u0eb3]|[\u0d4e\u{111c2}\u{111c3}\u{113d1}\u{1193f}\u{11941}\u{11a3a}\u{11a84}-\u{11a89}\u{11d46}\u{11f02}](?![\p{L}\p{M}])/gu;
 const nonAscii = /[^\x20-\x7e]/gu;
 
 /** Escapes text so that it renders on one line, at the width reported by `widthOf`. */
 export function printable(text: string, charset: Charset): string {
   const pattern = charset === 'ascii' ? nonAscii : variableWidth;
-  return escapeLine(text).replace(pattern, escapeCodePoint);
+  return escapeLine(text).replace(pattern, escapeCodePoint).replace(dangling, escapeCodePoint);
+}
+
+/** Splits text into the characters that a reader perceives. */
+export function graphemesOf(text: string): readonly string[] {
+  return Array.from(graphemes.segment(text), ({ segment }) => segment);
 }
 
 /** Like `printable`, but shows newlines and tabs as readable symbols. For typed or pasted input. */
@@ -39,7 +50,7 @@ export function shortenMiddle(text: string, width: number, charset: Charset): st
   if (widthOf(text) <= width) return text;
   const head = clip(text, Math.ceil(width / 2), charset);
   let tail = '';
-  for (const { segment } of [...graphemes.segment(text.slice(-4 * width))].reverse()) {
+  for (const segment of graphemesOf(text.slice(-4 * width)).toReversed()) {
     if (widthOf(segment + tail) > width - widthOf(head)) break;
     tail = segment + tail;
   }

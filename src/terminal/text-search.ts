@@ -25,7 +25,8 @@ export function searchPattern(
   // heavy regex backtracking on long names.
   const last = text.split('*').findLast((part) => part !== '') ?? '';
   const source = syntax === 'literal' ? literal(text) : last.split('?').map(literal).join('.');
-  return source === '' ? undefined : new RegExp(source, 'giu');
+  // A highlight includes the combining marks of its last letter, which cannot be styled separately.
+  return source === '' ? undefined : new RegExp(`${source}\\p{M}*`, 'giu');
 }
 
 /** Finds all matches in reading order, including matches split across wrapped lines. */

@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useLayoutEffect, useMemo, useSyncExternalSto
 import { onAbort } from '../shared/async/abort.ts';
 import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
+import { frameWriter } from './frame-writer.ts';
 import { keyActions } from './input/key-actions.ts';
 import { Keyboard } from './input/keyboard.ts';
 import { KillGuard } from './input/kill-guard.ts';
@@ -30,10 +31,9 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
   stdout.on('resize', resize);
   const screen = render(<Screen options={options} />, {
     stdin,
-    stdout,
+    stdout: frameWriter(stdout),
     exitOnCtrlC: false,
     alternateScreen: true,
-    incrementalRendering: true,
     maxFps: 60,
     // mokv never calls `console`, so there is nothing to patch.
     patchConsole: false,

@@ -1,6 +1,6 @@
 import { Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { clip, printableInput, widthOf } from '../../terminal/terminal-text.ts';
+import { clip, graphemesOf, printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import type { Prompt } from '../state/state.ts';
 import { ThemeContext, useStyle } from './theme.ts';
 
@@ -28,9 +28,8 @@ export function InputLine({
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
   const under = printableInput(characters[cursor] ?? advice.shift() ?? ' ', charset);
   const available = width - widthOf(name + under);
-  const kept = characters
-    .slice(Math.max(cursor - width, 0), cursor)
-    .map((one) => printableInput(one, charset));
+  const typed = characters.slice(Math.max(cursor - width, 0), cursor).join('');
+  const kept = graphemesOf(typed).map((one) => printableInput(one, charset));
   while (kept.length > 0 && widthOf(kept.join('')) > (isRejected ? available / 2 : available))
     kept.shift();
   const before = kept.join('');

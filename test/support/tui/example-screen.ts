@@ -137,8 +137,18 @@ export class FakeTerminal {
   readonly stdin = new KeyboardStream();
   readonly #screen: InstanceType<typeof headless.Terminal>;
 
-  constructor(columns: number, rows: number) {
+  /** `widthOf` replaces the emulator's table of character widths. */
+  constructor(columns: number, rows: number, widthOf?: (codePoint: number) => 0 | 1 | 2) {
     this.#screen = new headless.Terminal({ cols: columns, rows, allowProposedApi: true });
+    if (widthOf) {
+      this.#screen.unicode.register({
+        version: 'custom',
+        wcwidth: widthOf,
+        // Bit 0 joins the character to the previous cell, and bits 1 and 2 hold the width.
+        charProperties: (code, before) => (widthOf(code) === 0 ? before | 1 : widthOf(code) << 1),
+      });
+      this.#screen.unicode.activeVersion = 'custom';
+    }
     this.stdout = new ScreenStream(columns, rows, (text, done) => this.#screen.write(text, done));
   }
 
@@ -161,6 +171,20 @@ export class FakeTerminal {
 
   get reportsMouse(): boolean {
     return this.#screen.modes.mouseTrackingMode !== 'none';
+  }
+
+  get wraps(): boolean {
+    return this.#screen.modes.wraparoundMode;
+  }
+
+  /** Returns each row's characters, one entry per cell. */
+  cells(): readonly (readonly string[])[] {
+    const { cols, rows, buffer } = this.#screen;
+    return Array.from({ length: rows }, (_, row) =>
+      Array.from({ length: cols }, (_, column) => {
+        return buffer.active.getLine(row)?.getCell(column)?.getChars() ?? '';
+      }),
+    );
   }
 
   /** Returns the screen contents without trailing spaces or trailing empty lines. */

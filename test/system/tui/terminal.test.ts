@@ -80,6 +80,15 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     await at.shows('seen');
   });
 
+  it('keeps its borders around text whose width the terminal measures differently', async () => {
+    await nodes[1].run(['set', 'bhasha', 'हिन्दी भाषा']);
+    const at = await top({ columns: 100, rows: 30 });
+    const screen = await at.shows('हिन्दी भाषा');
+    await nodes[1].run(['delete', 'bhasha']);
+    expect(screen.match(/^[│┃].*[^│┃\n]$/gm)).toBeNull();
+    expect(screen).toMatch(/^ mokv /);
+  });
+
   it('does not count its own reads as load', async () => {
     const at = await top();
     await at.type('/=no such value\r');
