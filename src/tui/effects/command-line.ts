@@ -107,7 +107,7 @@ export class CommandLine {
     const { store, shell } = this.#options;
     const { text, cursor } = this.#prompt() ?? {};
     if (text === undefined || cursor !== [...text].length) return;
-    const hint = screenCommandHint(text) ?? (await shell.hint(text));
+    const hint = screenCommandHint(store.getState(), text) ?? (await shell.hint(text));
     store.dispatch({ type: 'promptAdvised', text, hint });
   }
 

@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
+import {
+  arrive,
+  exampleCluster,
+  exampleDashboard,
+  exampleNowMs,
+} from '../../../test/support/tui/example-dashboard.ts';
+import { selectedIdOf } from '../state/lists.ts';
 import type { Setup, View } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
 import { keyActions } from './key-actions.ts';
@@ -22,6 +28,24 @@ it('K kills the selected node, or else the leader, and U starts all nodes that a
   expect(keyActions(dashboard('dev', 'nodes'), 'K')).toEqual([control('kill', 'n2')]);
   expect(keyActions(dashboard('dev'), 'K')).toEqual([control('kill', 'n1')]);
   expect(keyActions(dashboard('dev', 'nodes'), 'U')).toEqual([control('start')]);
+});
+
+it('K and the cursor follow the leader until the user selects a node', () => {
+  const withLeader = (leaderId: string | undefined) =>
+    arrive(
+      exampleDashboard({ size: { columns: 80, rows: 24 }, setup: { host: 'dev' } }),
+      exampleNowMs,
+      [{ type: 'cluster', value: { ...exampleCluster, leaderId } }],
+    );
+  expect(selectedIdOf(withLeader('n2'), 'nodes')).toBe('n2');
+  expect(keyActions(withLeader('n2'), 'K')).toEqual([control('kill', 'n2')]);
+  expect(keyActions(withLeader(undefined), 'K')).toMatchObject([{ type: 'noticed' }]);
+});
+
+it('the console accepts K and U as commands', () => {
+  expect(screenCommandActions(dashboard('dev'), 'K')).toEqual([control('kill', 'n1')]);
+  expect(screenCommandActions(dashboard('dev'), 'U')).toEqual([control('start')]);
+  expect(screenCommandActions(dashboard(undefined), 'K')).toBeUndefined();
 });
 
 it('the console acts on the named nodes, or else on the leader', () => {

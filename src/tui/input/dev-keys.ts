@@ -8,7 +8,15 @@ import { selectedNode } from './selection.ts';
 export function devKeyActions(state: DashboardState, key: string): KeyAction[] | undefined {
   if (state.setup.host !== 'dev') return undefined;
   if (key === 'U') return [controlAction(state, 'start', undefined)];
-  return key === 'K' ? [controlAction(state, 'kill', selectedNode(state)?.id)] : undefined;
+  return key === 'K' ? [controlAction(state, 'kill', chosenNodeId(state))] : undefined;
+}
+
+/** Returns the node that the user selected. Until the user moves it, the Nodes view's cursor follows the leader. */
+export function chosenNodeId(state: DashboardState): string | undefined {
+  const { view, detail, lists } = state.ui;
+  const followsLeader =
+    view === 'nodes' && !detail && !lists.nodes.selectedId && !lists.nodes.filter;
+  return followsLeader ? undefined : selectedNode(state)?.id;
 }
 
 /**

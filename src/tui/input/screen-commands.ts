@@ -1,4 +1,4 @@
-import { nodeVerbs } from '../../terminal/dashboard-host.ts';
+import { type NodeVerb, nodeVerbs } from '../../terminal/dashboard-host.ts';
 import { resolvePath } from '../../terminal/key-path.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import { showNotice } from '../state/actions.ts';
@@ -7,8 +7,13 @@ import { parseTimeOrRevision, timeOrRevisionHint } from '../state/time-or-revisi
 import { controlAction } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 
-/** Commands that exist only in the dashboard or behave differently than in the REPL. */
+/** The shortcuts of `mokv dev --top` also work as commands, because the console keeps the focus after a command. */
+const devShortcuts = new Map<string, { readonly verb: NodeVerb; readonly hint: string }>([
+  ['K', { verb: 'kill', hint: '  press Enter to kill the leader' }],
+  ['U', { verb: 'start', hint: '  press Enter to start the stopped nodes' }],
+]);
 
+/** Commands that exist only in the dashboard or behave differently than in the REPL. */
 export function screenCommandNames({ setup }: DashboardState): readonly string[] {
   return [...views, 'clear', 'quit', ...(setup.host === 'dev' ? nodeVerbs : [])];
 }
@@ -34,7 +39,9 @@ export function screenCommandActions(
   const [one, two] = operands;
   const prefixOf = (path = ''): string => resolvePath(state.ui.console.folder, path);
   if (name === 'watch' && two === undefined) return watchActions(prefixOf(one));
-  const verb = state.setup.host === 'dev' && nodeVerbs.find((word) => word === name);
+  const verb =
+    state.setup.host === 'dev' &&
+    (devShortcuts.get(first)?.verb ?? nodeVerbs.find((word) => word === name));
   if (verb)
     return (one === undefined ? [one] : operands).map((node) => controlAction(state, verb, node));
   if (one === undefined) return wordActions(name);
@@ -43,7 +50,8 @@ export function screenCommandActions(
 }
 
 /** Returns the argument hint for a dashboard command, or undefined to use the REPL's hint. */
-export function screenCommandHint(line: string): string | undefined {
+export function screenCommandHint({ setup }: DashboardState, line: string): string | undefined {
+  if (setup.host === 'dev' && devShortcuts.has(line)) return devShortcuts.get(line)?.hint;
   return line === 'changes ' ? `[since, ${timeOrRevisionHint}] [prefix]` : undefined;
 }
 

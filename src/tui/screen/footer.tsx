@@ -1,6 +1,7 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
+import { chosenNodeId } from '../input/dev-keys.ts';
 import { interruptVerb, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
@@ -64,7 +65,7 @@ export function Footer({
   if (notice !== undefined)
     return (
       <Row
-        line={plain(` ${notice.text}`, notice.severity === 'warning' ? 'warning' : 'good')}
+        line={plain(` ${notice.text}`, notice.severity === 'warning' ? 'warning' : 'strong')}
         width={width}
       />
     );
@@ -167,9 +168,9 @@ function quitHint({ setup }: DashboardState): string {
   return setup.host === 'repl' ? 'q back' : 'q quit';
 }
 
-function devHints({ setup, ui: { view } }: DashboardState): Hints {
-  if (setup.host !== 'dev') return [];
-  return [view === 'nodes' || view === 'raft' ? 'K kill node' : 'K kill leader', 'U restart'];
+function devHints(state: DashboardState): Hints {
+  if (state.setup.host !== 'dev') return [];
+  return [`K kill ${chosenNodeId(state) === undefined ? 'leader' : 'node'}`, 'U restart'];
 }
 
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {

@@ -181,10 +181,12 @@ export function shownEntries(state: DashboardState): readonly KeyEntry[] {
 
 /**
  * Returns the selected row's index. If that row no longer exists, falls back to the first row, or to the last row if
- * the user jumped to the end of the key list.
+ * the user jumped to the end of the key list. Until the user selects a node, the leader is selected.
  */
-function selectedIndexOf({ ui }: DashboardState, view: ListView, ids: readonly string[]): number {
-  const { selectedId } = ui.lists[view];
+function selectedIndexOf(state: DashboardState, view: ListView, ids: readonly string[]): number {
+  const { ui } = state;
+  const { selectedId = view === 'nodes' ? shownCluster(state)?.leaderId : undefined } =
+    ui.lists[view];
   const index = selectedId === undefined ? -1 : ids.indexOf(selectedId);
   if (index >= 0 || ids.length === 0) return index;
   return view === 'keys' && ui.keys.anchor.type === 'last' ? ids.length - 1 : 0;

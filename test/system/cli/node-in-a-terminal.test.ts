@@ -70,7 +70,7 @@ describe.skipIf(!hasTmux)('on a terminal', () => {
     await at.type(':set greeting hello\r');
     await at.shows('OK rev 1');
     await at.keys('Escape');
-    await at.shows('K kill node');
+    await at.shows('K kill leader');
     await at.type('K');
     await at.shows(/leader n[23] .*quorum 2\/3/);
     await at.type('U');

@@ -214,10 +214,7 @@ async function runForeground(
   const exit = run.options.top
     ? await openDashboard(context, run.options, {
         type: 'dev',
-        welcome: [
-          'K kills the selected node, U restarts it. Or type: set greeting hello',
-          elsewhere,
-        ],
+        welcome: ['K kills the leader, U restarts it. Or type: set greeting hello', elsewhere],
         control: (verb, name) => children.control(verb, name),
       })
     : await openRepl(context, run.options, ['The cluster stops when you quit.', elsewhere]);
