@@ -82,6 +82,7 @@ export function toNodeRow(
   member: MemberDetails,
   view: ClusterView,
   responses: NodeResponses | undefined,
+  commitIndex: number,
 ): Omit<NodeRow, 'condition'> {
   const { id, raft, gossip, state } = member;
   const status = view.nodes.get(id);
@@ -97,7 +98,7 @@ export function toNodeRow(
     // reliable for a healthy member.
     appliedIndex:
       member.applied_index ?? (state === 'healthy' ? member.match_index : null) ?? undefined,
-    lag: lagOf(member, view, status),
+    lag: lagOf(member, commitIndex, status),
     contactMs: member.contact_ms ?? undefined,
     rtt: rttOf(responses),
     operationsPerSecond: status?.operationsPerSecond,
@@ -125,16 +126,27 @@ function roleOf(role: string | undefined): NodeRow['role'] {
 
 /** Counts the committed entries that the node has not applied or, if it is unreachable, has not replicated. */
 function lagOf(
-  { raft, lag }: MemberDetails,
-  { status }: ClusterView,
+  { raft, lag, match_index }: MemberDetails,
+  clusterCommitIndex: number,
   own: Status | undefined,
 ): number | undefined {
   if (raft === null) return undefined;
   if (own === undefined) return lag ?? undefined;
   // Total lag is the replication lag reported by the leader plus the node's own apply lag. The leader and the node were
   // polled at different times, so subtracting their indexes would count writes made between the polls as lag.
-  const { commitIndex } = lag === null ? status : own;
-  return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
+  // A new leader's match index is 0 until the node responds.
+  if (lag === null || !match_index) return Math.max(clusterCommitIndex - own.appliedIndex, 0);
+  return lag + Math.max(own.commitIndex - own.appliedIndex, 0);
+}
+
+/**
+ * Returns a member's applied index as of the displayed commit index. The index that the node reported is from another
+ * poll, so under load it could exceed the commit index or contradict the lag.
+ */
+export function appliedAt(commitIndex: number, { appliedIndex, lag }: NodeRow): number | undefined {
+  return appliedIndex === undefined || lag === undefined
+    ? appliedIndex
+    : Math.max(commitIndex - lag, 0);
 }
 
 function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
@@ -154,10 +166,12 @@ function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
 /** Returns the columns for `top --once`. The connected node's name is marked with an asterisk. */
 export function nodeColumns({
   connectedId,
+  commitIndex,
   nowMs,
   charset,
 }: {
   readonly connectedId: string | undefined;
+  readonly commitIndex: number;
   readonly nowMs: number;
   readonly charset: Charset;
 }): readonly Column<NodeRow>[] {
@@ -171,7 +185,7 @@ export function nodeColumns({
     ),
     textColumn('RAFT', 0, (row) => `${markOf(row, star)} ${roleText(row)}`),
     gossipColumn,
-    ...statColumns(nowMs),
+    ...statColumns(commitIndex, nowMs),
     textColumn('', 6.5, problemText, { flexible: { min: 20 } }),
   ];
 }
@@ -182,7 +196,9 @@ export function paneColumns({
   nowMs,
   charset,
 }: {
-  readonly cluster: { readonly nodes: readonly NodeRow[] } | undefined;
+  readonly cluster:
+    | { readonly nodes: readonly NodeRow[]; readonly commitIndex: number }
+    | undefined;
   readonly nowMs: number;
   readonly charset: Charset;
 }): readonly Column<NodeRow>[] {
@@ -199,7 +215,7 @@ export function paneColumns({
     { ...(cluster?.nodes.every(isLost) ? blankIfLost(gossipColumn) : gossipColumn), hideOrder: 12 },
     // In a narrow pane, hide the CONTACT column before RTT, because the REMARK column already shows when a node has
     // been unreachable for a long time.
-    ...statColumns(nowMs)
+    ...statColumns(cluster?.commitIndex ?? 0, nowMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : blankIfLost(column))),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
@@ -214,9 +230,9 @@ const gossipColumn: Column<NodeRow> = {
   tone: ({ gossip }) => gossipTone(gossip),
 };
 
-function statColumns(nowMs: number): readonly Column<NodeRow>[] {
+function statColumns(commitIndex: number, nowMs: number): readonly Column<NodeRow>[] {
   return [
-    numberColumn('APPLIED', 6, ({ appliedIndex }) => appliedIndex),
+    numberColumn('APPLIED', 6, (row) => appliedAt(commitIndex, row)),
     {
       ...numberColumn('LAG', 11, ({ lag }) => lag),
       tone: ({ lag, problem }) => (lag && problem !== undefined ? 'warning' : 'normal'),

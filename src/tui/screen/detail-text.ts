@@ -61,9 +61,7 @@ export function detailText(state: DashboardState, detail: Detail): DetailText {
   const { failure } = statusOf(state, detail);
   const lines = [
     ...(failure === undefined ? [] : [plain(failure, 'bad')]),
-    ...(detail.type === 'node'
-      ? nodeLines(state, detail.id).flatMap((line) => wrapSpans(line, { width, charset }))
-      : keyLines(state, detail)),
+    ...(detail.type === 'node' ? nodeLines(state, detail.id, width) : keyLines(state, detail)),
   ];
   const { text = '', index = 0, isFollowed = false } = detail.search ?? {};
   const matches = findMatches(lines, searchPattern(text, charset));
@@ -135,7 +133,7 @@ function versionLines(
 ): readonly [Line, Line] {
   const shown = (value: ValuePreview): string =>
     showsValues(state) ? previewText(value) : formatBytes(value.sizeBytes);
-  const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'leader' : 'dim');
+  const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'focus' : 'dim');
   const text = change.type === 'set' ? shown(change.value) : `(${change.type})`;
   return [[...name, ...authorLine(author)], plain(`    ${text}`, isSelected ? 'strong' : 'normal')];
 }

@@ -1,10 +1,16 @@
-import { count } from '../../shared/text/quantity.ts';
+import { count, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
 import { parseSearch } from '../lists/keys.ts';
 import { buildList, type List, logList, shownPage } from '../state/lists.ts';
 import type { Part } from '../state/model.ts';
-import { hasViewFocus, keysQuery, showsValues, wheelScrollOffset } from '../state/selectors.ts';
+import {
+  hasViewFocus,
+  keysQuery,
+  shownCluster,
+  showsValues,
+  wheelScrollOffset,
+} from '../state/selectors.ts';
 import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
 import { paneStatus } from '../state/status-text.ts';
 import { type Area, clampScroll, contentArea } from './layout.ts';
@@ -59,11 +65,18 @@ export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
   return {
     area,
     title: 'Log',
-    remarks: tail ? [`${tail.nodeId}, first index ${tail.firstIndex}`] : [],
+    remarks: tail ? [`${tail.nodeId}, first index ${tail.firstIndex}`, logTimeRemark(state)] : [],
     staleMs,
     table: { list, from, width, height, cursor: 'none', hasHeader: true },
     notes,
   };
+}
+
+/** Shows when the log was read if it contains commits that are newer than the displayed cluster state. */
+function logTimeRemark(state: DashboardState): string | false {
+  const { value, atMs = 0 } = state.raft.latest ?? {};
+  const newest = value?.entries.findLast(({ committed }) => committed)?.index ?? 0;
+  return newest > (shownCluster(state)?.commitIndex ?? newest) && `at ${formatTimeOfDay(atMs)}`;
 }
 
 /** Returns the error or empty-list message, limited to two lines if there are rows to show. */

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
 import { toEventRow } from '../lists/events.ts';
@@ -124,6 +125,39 @@ describe('buildClusterState', () => {
     ]);
   });
 
+  it('shows APPLIED and LAG that add up to the commit index, whenever each node was polled', () => {
+    const index = fc.integer({ min: 90, max: 110 });
+    fc.assert(
+      fc.property(
+        index,
+        index,
+        fc.nat(5),
+        fc.boolean(),
+        (first, commitIndex, unapplied, hasLeader) => {
+          const n1 = { ...leader, commitIndex: first, appliedIndex: first };
+          const lost = { ...n1, role: 'follower', leaderId: '', peers: [] };
+          const n2 = answered({ ...follower, commitIndex, appliedIndex: commitIndex - unapplied });
+          const own = hasLeader ? n1 : lost;
+          const cluster = buildClusterState(
+            heardOf({ first: own, nodes: { n1: answered(own), n2 } }),
+            nowMs,
+          );
+          const columns = paneColumns({ cluster, nowMs, charset: 'unicode' });
+          const [applied = 0, lag = 0] = ['APPLIED', 'LAG'].map((name) =>
+            Number(
+              cluster.nodes
+                .slice(1, 2)
+                .map((row) => columns.find((one) => one.name === name)?.text(row)),
+            ),
+          );
+          expect(applied + lag).toBe(cluster.commitIndex);
+          // An operator compares the nodes' own indexes to choose one for recovery.
+          if (!hasLeader) expect(applied).toBe(commitIndex - unapplied);
+        },
+      ),
+    );
+  });
+
   it('counts unapplied entries as lag, but not writes since the node responded', () => {
     const n2 = answered({ ...follower, commitIndex: 40, appliedIndex: 37 });
     expect(buildClusterState(heardOf({ nodes: { n2 } }), nowMs).nodes[1]?.lag).toBe(3);
@@ -223,6 +257,6 @@ describe('the nodes pane', () => {
     };
     const load = new Map([['n2', [bucket, bucket, bucket]]]);
     const results = { ...heardOf({ nodes, members: [{ ...member('n2'), rttMs }] }), load };
-    expect(rowOf('n2', results)).toBe(`! follower alive 98 10 ${cause}`);
+    expect(rowOf('n2', results)).toBe(`! follower alive 90 10 ${cause}`);
   });
 });

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
-import { bestStatus, type ClusterView } from '../../client/health/cluster-view.ts';
+import { bestStatus, type ClusterView, memberStatuses } from '../../client/health/cluster-view.ts';
 import type { MemberDetails } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
@@ -47,6 +47,11 @@ export function buildClusterState(results: PollResults, nowMs: number): ClusterS
   const { leaderContactMs } = results.first.value;
   const members = view.members.toSorted(byName);
   const isKnown = isToleranceKnown(view);
+  // Without a leader, another member may know of more commits than the connected node.
+  const others = memberStatuses(view).filter(([, one]) => one.clusterId === status.clusterId);
+  const commitIndex =
+    leader?.commitIndex ??
+    Math.max(status.commitIndex, ...others.map(([, one]) => one.commitIndex));
   return {
     atMs: nowMs,
     clusterId: status.clusterId,
@@ -54,7 +59,7 @@ export function buildClusterState(results: PollResults, nowMs: number): ClusterS
     leaderId: status.leaderId === '' ? undefined : status.leaderId,
     term: Math.max(status.term, results.first.value.term),
     electionTimeoutMs: status.electionTimeoutMs,
-    commitIndex: status.commitIndex,
+    commitIndex,
     revision: status.revision,
     keys: status.keys,
     quorum: {
@@ -69,7 +74,7 @@ export function buildClusterState(results: PollResults, nowMs: number): ClusterS
     alarms: view.problems.map(({ what }) => what),
     findings: view.findings,
     nodes: members.map((member) => ({
-      ...toNodeRow(member, view, results.nodes.get(member.id)),
+      ...toNodeRow(member, view, results.nodes.get(member.id), commitIndex),
       condition: conditionOf(member, view, results),
     })),
     peers: leader === undefined ? [] : members.filter(isPeer).map((one) => toPeerRow(one, leader)),

@@ -34,7 +34,12 @@ export function snapshotText(
     '',
     ...tableLines(
       cluster?.nodes ?? [],
-      nodeColumns({ connectedId: cluster?.connectedId, nowMs: state.nowMs, charset }),
+      nodeColumns({
+        connectedId: cluster?.connectedId,
+        commitIndex: cluster?.commitIndex ?? 0,
+        nowMs: state.nowMs,
+        charset,
+      }),
     ),
     ...new Set(promotions.map(({ what }) => printable(what, charset))),
     ...failureLines(state, 'cluster'),

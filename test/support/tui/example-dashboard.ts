@@ -332,7 +332,11 @@ export const exampleDetails: readonly Update[] = [
         certificates: [
           { use: 'server', subject: 'CN=n1', expiryMs: exampleNowMs + 21.5 * 86_400_000 },
         ],
-        log: ['12:01:02 became the leader of term 7', '12:03:39 n3 is not responding \x1b[31m'],
+        log: [
+          'not JSON \x1b[31m',
+          '{"level":"info","time":"2026-03-14T12:01:02.000Z","node":"n1","term":7,"msg":"became the leader"}',
+          '{"level":"warn","time":"2026-03-14T12:03:39.000Z","node":"n1","peer":"n3","error":{"message":"connection refused","stack":"at dial"},"msg":"peer is not responding"}',
+        ],
       }),
     },
   },

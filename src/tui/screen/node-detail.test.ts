@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import {
+  arrive,
+  exampleDashboard,
+  exampleDetails,
+  exampleNowMs,
+} from '../../../test/support/tui/example-dashboard.ts';
+import { textOf } from '../../terminal/styled-text.ts';
+import { nodeLines } from './node-detail.ts';
+
+it('formats the log, newest entry first, above the configuration', () => {
+  process.env.TZ = 'UTC';
+  const state = arrive(
+    exampleDashboard({ size: { columns: 120, rows: 40 } }),
+    exampleNowMs,
+    exampleDetails,
+  );
+  const lines = nodeLines(state, 'n1', 116).map(textOf);
+  expect(
+    lines.slice(lines.indexOf('Log, newest first') + 1, lines.indexOf('Configuration')),
+  ).toEqual([
+    '12:03:39 WARN  peer is not responding  peer=n3 error={"message":"connection refused"}',
+    '12:01:02 INFO  became the leader  term=7',
+    'not JSON \\x1b[31m',
+  ]);
+});
