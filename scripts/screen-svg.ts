@@ -6,7 +6,7 @@ const margin = 12;
 
 const background = '#16181d';
 const foreground = '#d7dae0';
-/** The eight basic ANSI colors. */
+/** The eight basic ANSI colors, which also stand in for their bright variants. */
 const palette = [
   '#3b4048',
   '#ef6b73',
@@ -80,7 +80,7 @@ function splitIntoRuns(screen: Terminal, row: number): readonly Run[] {
 }
 
 function colorOf(one: IBufferCell): string {
-  return (one.isFgPalette() && palette[one.getFgColor()]) || foreground;
+  return (one.isFgPalette() && palette[one.getFgColor() % 8]) || foreground;
 }
 
 function renderRun({ column, first, text }: Run, row: number): string {

@@ -13,7 +13,7 @@ export type Line = readonly Span[];
 
 /** A text style. The field names match the props of Ink's `Text` component. */
 export interface Style {
-  readonly color?: 'red' | 'green' | 'magenta' | 'cyan';
+  readonly color?: 'red' | 'green' | 'magenta' | 'cyan' | 'blueBright';
   readonly bold?: boolean;
   readonly dimColor?: boolean;
   readonly underline?: boolean;
@@ -21,7 +21,9 @@ export interface Style {
 }
 
 /**
- * The style for each tone. Yellow and blue are avoided, because neither is readable on both light and dark backgrounds.
+ * The style for each tone. Each color has one meaning: red is a failure, magenta a warning, green healthy, cyan the
+ * focus, and blue a name. Only diffs also use red and green. Yellow and dark blue are avoided, because neither is
+ * readable on both light and dark backgrounds.
  */
 export const styles = {
   normal: {},
@@ -30,20 +32,24 @@ export const styles = {
   good: { color: 'green' },
   warning: { color: 'magenta' },
   bad: { color: 'red', bold: true },
-  leader: { color: 'cyan', bold: true },
-  // Syntax highlighting: field names, strings, and literals (numbers, booleans and null).
-  name: { color: 'cyan' },
-  string: { color: 'green' },
-  literal: { color: 'magenta' },
+  focus: { color: 'cyan', bold: true },
+  /** The selection bar. It is not bold, so that search matches stand out in it. */
+  selection: { color: 'cyan' },
+  leader: { bold: true },
+  /** The name of a field, folder or user. */
+  name: { color: 'blueBright' },
+  // Syntax highlighting: strings, and literals (numbers, booleans and null).
+  string: {},
+  literal: { bold: true },
   // The lines of a diff, and the words in them that changed.
   added: { color: 'green' },
   removed: { color: 'red' },
   addedWord: { color: 'green', inverse: true },
   removedWord: { color: 'red', inverse: true },
   // A search match.
-  match: { color: 'magenta', bold: true, underline: true },
+  match: { bold: true, underline: true },
   /** The selected search match, or the text cursor. */
-  current: { color: 'magenta', bold: true, inverse: true },
+  current: { bold: true, inverse: true },
 } as const satisfies Record<string, Style>;
 
 /** Creates a line with a single style. */

@@ -100,7 +100,7 @@ export function keyColumns(
   const inName = where === 'names' ? searchPattern(text, charset, 'wildcards') : undefined;
   const isHighlighted = ({ changedAtMs }: KeyEntry) =>
     changedAtMs !== undefined && nowMs - changedAtMs < limits.highlightMs;
-  const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isHighlighted(entry) ? 'warning' : tone);
+  const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isHighlighted(entry) ? 'strong' : tone);
   const size = textColumn('SIZE', 4, sizeOf, {
     align: 'right',
     tone: (entry) => toneOf(entry, 'dim'),
@@ -121,7 +121,7 @@ export function keyColumns(
       flexible: { min: valueSearch ? 12 : 16 },
       highlightPattern: inName,
       shorten: 'middle',
-      tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
+      tone: (entry) => toneOf(entry, entry.type === 'group' ? 'name' : 'normal'),
       sortKey: nameOf,
     }),
     // Reserve a space for the change marker so that the other columns do not shift.

@@ -21,7 +21,7 @@ interface DialogProps {
 /** The open menu or confirmation dialog, centered over the screen. */
 export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNode {
   const { focusBorder } = useGlyphs();
-  const { color } = useStyle()('leader');
+  const { color } = useStyle()('focus');
   if (dialog === undefined || dialog.type === 'help') return undefined;
   const width = Math.min(limits.widthMax, size.columns - 6);
 

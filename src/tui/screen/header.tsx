@@ -42,7 +42,7 @@ export function headerProps(state: DashboardState): HeaderProps {
   const isLive = state.connection.type === 'live';
   const load = loadSummary(state, undefined, limits.loadSeconds);
   const segments = [
-    ...(ui.size.columns >= 100 ? [segment('mokv', 'leader', 0)] : []),
+    ...(ui.size.columns >= 100 ? [segment('mokv', 'strong', 0)] : []),
     segment(clusterLabel(state), setup.isProduction ? 'bad' : 'strong', 0),
     ...stateSegments(state, 'brief'),
     ...(load === undefined || !isLive
@@ -100,7 +100,7 @@ function tabSpans({ view: chosen, columns }: TabsProps): Line {
     const isNamed = view === chosen || width >= 77 || at < (width - 28) / 6.5;
     return plain(
       `${at === 0 ? ' ' : gap}${isNamed ? viewTitle(view).replace(/[[\]]/g, '') : at + 1}`,
-      view === chosen ? 'leader' : 'dim',
+      view === chosen ? 'focus' : 'dim',
     );
   });
 }

@@ -57,17 +57,30 @@ const sections = {
     'Ctrl-Z': 'suspend; resume with fg',
   },
   'In mokv dev --top': {
-    K: 'SIGKILL the selected node (default: the leader)',
+    K: 'SIGKILL the leader, or the node that you selected',
     U: 'start every node that is down',
     'kill NODE': 'kill a node; also stop (graceful), start, restart',
   },
 } as const;
 
-export const helpLines: readonly Line[] = Object.entries(sections).flatMap(([section, keys]) => [
-  plain(section, 'leader'),
+const colors: Line = [
+  ...plain(' failure ', 'bad'),
+  ...plain(' warning ', 'warning'),
+  ...plain(' healthy ', 'good'),
+  ...plain(' focus ', 'focus'),
+  ...plain(' name ', 'name'),
+  ...plain('  in diffs:'),
+  ...plain(' removed ', 'removed'),
+  ...plain(' added', 'added'),
+];
+
+const shortcuts = Object.entries(sections).flatMap(([section, keys]) => [
+  plain(section, 'name'),
   ...Object.entries(keys).map(([key, what]) => [
     ...plain(` ${key.padEnd(18)}`, 'strong'),
     ...plain(what),
   ]),
   [],
 ]);
+
+export const helpLines: readonly Line[] = [...shortcuts, plain('Colors', 'name'), colors];

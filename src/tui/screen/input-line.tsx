@@ -39,7 +39,7 @@ export function InputLine({
   );
   return (
     <Text wrap="truncate">
-      <Text {...styleOf('leader')}>{name}</Text>
+      <Text {...styleOf('focus')}>{name}</Text>
       {before}
       <Text inverse>{under}</Text>
       {after}

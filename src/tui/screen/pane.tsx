@@ -39,9 +39,9 @@ export function Pane({
   children,
 }: FrameProps & { readonly children: ReactNode }): ReactNode {
   const { border, focusBorder } = useGlyphs();
-  const { color, dimColor = false } = useStyle()(hasFocus ? 'leader' : 'dim');
+  const { color, dimColor = false } = useStyle()(hasFocus ? 'focus' : 'dim');
   const heading = [
-    ...plain(` ${title} `, hasFocus ? 'leader' : 'strong'),
+    ...plain(` ${title} `, hasFocus ? 'focus' : 'strong'),
     ...remarks.flatMap((remark) => (remark ? plain(` ${remark} `) : [])),
   ];
   const badge = staleBadge(staleMs);

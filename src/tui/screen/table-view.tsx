@@ -41,7 +41,7 @@ export function Table({ list, from, width, height, cursor, hasHeader }: TablePro
         // Use the row's error or warning color for the selection bar, so that selecting a failed node does not hide its
         // state.
         const trouble = cells.find(({ tone }) => tone === 'bad' || tone === 'warning');
-        const tone = trouble?.tone ?? 'name';
+        const tone = trouble?.tone ?? 'selection';
         const text = textOf(joined);
         const padded = plain(text + ' '.repeat(Math.max(width - 1 - widthOf(text), 0)), tone);
         const bar = [...plain(mark, tone), ...highlight(padded, found)];

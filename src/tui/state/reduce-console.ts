@@ -55,7 +55,7 @@ export function consolePrompt(folder: string): string {
 }
 
 export function commandLine(text: string, folder = ''): Line {
-  return [...plain(consolePrompt(folder), 'leader'), ...plain(text.trim(), 'strong')];
+  return [...plain(consolePrompt(folder), 'strong'), ...plain(text.trim(), 'strong')];
 }
 
 /** The width at which command output is wrapped. */
