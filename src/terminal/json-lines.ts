@@ -36,16 +36,20 @@ export function isJsonPrefix(text: string): boolean {
 
 /**
  * Pretty-prints JSON, which may be truncated. Only whitespace changes, because parsing and reserializing would round
- * large numbers.
+ * large numbers. An object or array stays on one line if it fits in `lineCells`.
  */
-export function jsonLines(json: string, width: number): readonly Line[] {
+export function jsonLines(
+  json: string,
+  width: number,
+  lineCells: number = limits.lineCells,
+): readonly Line[] {
   const tokens = tokenize(json);
   const lines: Line[] = [];
   let depth = 0;
   for (let start = 0; start < tokens.length; ) {
     if (closes(tokens[start])) depth -= 1;
     const indent = Math.min(2 * depth, limits.indentCells, Math.floor(width / 2));
-    const end = lineEnd(tokens, start, Math.min(width, limits.lineCells) - indent);
+    const end = lineEnd(tokens, start, Math.min(width, lineCells) - indent);
     const line: Span[] = [{ text: ' '.repeat(indent), tone: 'normal' }];
     for (let at = start; at < end; at += 1) {
       if (at > start && hasSpaceBefore(tokens, at)) line.push({ text: ' ', tone: 'normal' });

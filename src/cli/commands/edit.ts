@@ -12,6 +12,7 @@ import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
 import { runChild } from '../../supervisor/process/run-child.ts';
+import { valueDiff } from '../../terminal/value-diff.ts';
 import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import { folderHint } from '../advice/folder-hint.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -21,11 +22,13 @@ import { type CommandContext, defineCommand, type Run } from '../framework/comma
 import {
   formatStderrMessage,
   formatWriteResult,
+  isJson,
   printNote,
   printResult,
   printWarning,
   write,
 } from '../framework/output/output.ts';
+import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { checkSafety, isLiteral } from '../framework/safety.ts';
 
 export const command = defineCommand({
@@ -75,6 +78,7 @@ async function editKey(run: Run, key: string): Promise<void> {
     });
     isKept = false;
     const record = { key, rev: revision, created };
+    await printDiff(run, before, value);
     await printResult(run, { text: formatWriteResult(revision), record });
     if (created) await printNote(run, `created ${quoted(key)}`);
     if (looksLikeJson(before.value) && !looksLikeJson(value))
@@ -91,6 +95,12 @@ async function editKey(run: Run, key: string): Promise<void> {
   } finally {
     if (!isKept) await rm(directory, { recursive: true });
   }
+}
+
+async function printDiff(run: Run, before: OriginalValue, after: Uint8Array): Promise<void> {
+  if (!run.stdout.isTTY || run.options.quiet || isJson(run.options.output)) return;
+  const old = before.condition.type === 'absent' ? undefined : before.value;
+  await writeStyledLines(run, valueDiff(old, after));
 }
 
 /** Names the temp file after the key, since editors show the name and choose syntax highlighting by extension. */

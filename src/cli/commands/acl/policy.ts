@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { diffLines } from '../../../shared/text/diff-lines.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
@@ -9,7 +10,6 @@ import {
   type GroupDeclaration,
   type Run,
 } from '../../framework/command-context.ts';
-import { diffLines } from '../../framework/output/diff-lines.ts';
 import {
   isJson,
   printData,

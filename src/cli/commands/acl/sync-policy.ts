@@ -2,11 +2,11 @@ import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { computeAgreement } from '../../../client/health/agreement.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { diffLines } from '../../../shared/text/diff-lines.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Run } from '../../framework/command-context.ts';
-import { diffLines } from '../../framework/output/diff-lines.ts';
 import { isJson, printWarning, writeLines } from '../../framework/output/output.ts';
 import {
   callEach,

@@ -133,3 +133,14 @@ it('exports a past state of the keys', async () => {
   expect(await records('export app/ --rev 1')).toMatchObject([{ key: 'app/a', value: '1' }]);
   expect(await node.run('export app/ --at 1h')).toMatchObject({ exit: 3, stdout: '' });
 });
+
+it('formats a diff on a terminal, but not in piped output', async () => {
+  await node.kv.set('a', '{"pool":20}');
+  await node.kv.set('a', '{"pool":80}');
+  expect(await atTerminal('history a --diff')).toContain(
+    '~ a\n    {\n  -   "pool": 20\n  +   "pool": 80\n    }\n',
+  );
+  expect((await node.run('history a --diff')).stdout).toContain(
+    '~ a\t"{\\"pool\\":20}" -> "{\\"pool\\":80}"\n',
+  );
+});

@@ -22,8 +22,9 @@ export async function writeStyledLines(
 
 export function paintLines(lines: readonly Line[], paint: ChalkInstance): string {
   const painted = ({ text, tone }: Span): string => {
-    const { color, bold, dimColor }: Style = styles[tone];
+    const { color, bold, dimColor, inverse }: Style = styles[tone];
     const colored = color === undefined ? text : paint[color](text);
+    if (inverse) return paint.inverse(colored);
     if (bold) return paint.bold(colored);
     return dimColor ? paint.dim(colored) : colored;
   };

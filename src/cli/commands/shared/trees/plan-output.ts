@@ -1,14 +1,17 @@
 import { isUtf8 } from 'node:buffer';
 import { commonPrefixLength } from '../../../../shared/text/common-prefix.ts';
+import { diffLines } from '../../../../shared/text/diff-lines.ts';
 import { formatBytes } from '../../../../shared/text/quantity.ts';
 import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../../terminal/escape-control.ts';
+import { plain } from '../../../../terminal/styled-text.ts';
+import { valueDiff } from '../../../../terminal/value-diff.ts';
 import type { Plan, PlannedChange } from '../../../../trees/plan/plan.ts';
 import type { LocalRun } from '../../../framework/command-context.ts';
 import { colorLevel, loadChalk } from '../../../framework/output/color.ts';
-import { diffLines } from '../../../framework/output/diff-lines.ts';
 import { isJson, printResult, writeRaw } from '../../../framework/output/output.ts';
 import type { SchemaParts } from '../../../framework/output/schema-parts.ts';
+import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;
 const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
@@ -22,10 +25,11 @@ const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
  * a terminal, to keep secrets out of CI logs.
  */
 export async function printPlan(
-  { stdout, options, environment }: LocalRun,
+  run: LocalRun,
   { changes }: Plan,
-  showsValues: boolean = stdout.isTTY === true,
+  showsValues: boolean = run.stdout.isTTY === true,
 ): Promise<void> {
+  const { stdout, options, environment } = run;
   if (options.quiet || isJson(options.output)) return;
   const paint = await loadChalk(colorLevel(options, environment, stdout));
   const painted = (line: string): string => {
@@ -33,9 +37,21 @@ export async function printPlan(
     return `${color === undefined ? line : paint[color](line)}\n`;
   };
   for (const change of changes) {
+    const values = change.action === 'update' ? [change.before.value, change.after] : [];
+    if (stdout.isTTY && !values.every(isWord)) {
+      await writeRaw(stdout, painted(`~ ${escapeLine(change.key)}`));
+      const diff = valueDiff(values[0], values[1]).map((line) => [...plain('  '), ...line]);
+      await writeStyledLines(run, diff);
+      continue;
+    }
     const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? formatValues(change) : ''}`;
     await writeRaw(stdout, text.split('\n').map(painted).join(''));
   }
+}
+
+/** Whether a value is so simple that `"10" -> "20"` is easier to read than a diff. */
+function isWord(value: Uint8Array): boolean {
+  return value.length <= limits.wordBytes && /^[\w.:/-]*$/.test(Buffer.from(value).toString());
 }
 
 /** Prints the result of a plan, or the expected result with --dry-run. `outcomeSchema` describes the JSON record. */
@@ -107,6 +123,7 @@ function formatValues(change: PlannedChange): string {
 const limits = {
   /** Characters of context to show on each side of a change within a long line. */
   contextChars: 40,
+  wordBytes: 24,
 } as const;
 
 /** Shows both values if they are short, and a line diff otherwise. */

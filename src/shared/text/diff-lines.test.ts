@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { diffLines } from './diff-lines.ts';
+import { diffLines, findHunks } from './diff-lines.ts';
 
 it.each([
   ['', '', []],
@@ -22,5 +22,18 @@ it('reports only the lines that differ', () => {
       expect(before.length - outs).toBe(after.length - ins);
       expect(lines.length === 0).toBe(before.join('\n') === after.join('\n'));
     }),
+  );
+});
+
+it('finds hunks that turn one long list into the other', () => {
+  const items = fc.array(fc.nat(900).map(String), { minLength: 600, maxLength: 1200 });
+  fc.assert(
+    fc.property(items, items, (a, b) => {
+      const patched = [...a];
+      for (const [fromA, toA, fromB, toB] of findHunks(a, b).toReversed())
+        patched.splice(fromA, toA - fromA, ...b.slice(fromB, toB));
+      expect(patched).toEqual(b);
+    }),
+    { numRuns: 20 },
   );
 });
