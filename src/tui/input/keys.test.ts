@@ -278,6 +278,20 @@ describe('keys', () => {
     await expect.poll(() => at.asked).toContain('run revert -y --to 17 --if-rev 30 greeting');
   });
 
+  it('show the diff of a version, undo it, and return to the version', async () => {
+    const at = await onVersions({ isProduction: true });
+    await at.press('jj', enter);
+    const updates = [{ type: 'diff', value: [[{ text: '- secret', tone: 'removed' }]] }] as const;
+    at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
+    expect(await at.shows('rev 29 deleted  latest is rev 30')).not.toContain('- secret');
+    await at.press('v');
+    await at.shows('- secret');
+    await at.press('u');
+    await at.shows('revert -y --undo 29 --force --if-rev 30 greeting');
+    await at.press('\x03', enter);
+    await at.shows('> rev 29');
+  });
+
   async function onGreeting(
     change: Parameters<typeof start>[0] = {},
     options: Partial<ScreenOptions> = {},

@@ -7,12 +7,18 @@ import { listPageSize } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
 import { nodeChanges } from '../state/changes.ts';
 import { buildList, selectedEntry, selectedIdOf } from '../state/lists.ts';
-import { keysQuery, shownTimeline } from '../state/selectors.ts';
+import { keysQuery, openChange, shownTimeline } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { devKeyActions } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { type KeyPress, movementOf } from './key-press.ts';
-import { selectedKey, selectedName, selectedNode, selectFirst } from './selection.ts';
+import {
+  selectedChange,
+  selectedKey,
+  selectedName,
+  selectedNode,
+  selectFirst,
+} from './selection.ts';
 import { writeActions } from './write-keys.ts';
 
 /** Maps a key press to actions in a list view. Also the fallback for keys that a detail pane does not handle. */
@@ -78,13 +84,17 @@ const actionsByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler
   ['x', menuActions],
 ]);
 
-/** Enter opens the selected row. */
+/** Enter opens the selected row or version. From a diff, it opens the key. */
 function openActions(state: DashboardState): readonly KeyAction[] {
   const { view, detail } = state.ui;
-  if (detail !== undefined || view === 'load') return [];
+  if (openChange(state)?.back) return [{ type: 'dismissed' }];
   const key = selectedKey(state);
-  if (key !== undefined)
-    return [{ type: 'detailOpened', detail: { type: 'key', key, format: 'auto', scroll: 0 } }];
+  const change = selectedChange(state);
+  if (key !== undefined && (change || !detail || openChange(state)))
+    return [
+      { type: 'detailOpened', detail: { type: 'key', key, format: 'auto', scroll: 0, change } },
+    ];
+  if (detail !== undefined || view === 'load') return [];
   const id = selectedIdOf(state, view);
   if (id === undefined) return [];
   switch (view) {

@@ -2,6 +2,7 @@ import { durationToMs } from '../../shared/text/quantity.ts';
 import { listPageSize } from '../screen/layout.ts';
 import { type Movement, rejectInput, showNotice } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
+import { showsValues } from '../state/selectors.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
 import { parseTimeOrRevision, timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
@@ -125,7 +126,7 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'value': {
       const { key, revision } = purpose;
       // Empty input opens the editor. An empty value must be set explicitly, in the editor or with `set KEY ''`.
-      if (text === '') return [propose({ ...editKey(key), selectAfter: key })];
+      if (text === '') return [propose({ ...editKey(key, showsValues(state)), selectAfter: key })];
       return [propose(setKey(key, text, revision))];
     }
     case 'copy':

@@ -7,12 +7,15 @@ import {
   revertKey,
   revokeLease,
   transferLeadership,
+  undoChange,
 } from '../state/changes.ts';
 import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
 import {
   changesBlockedReason,
   keysQuery,
+  lastRevision,
   listedVersions,
+  openChange,
   showsValues,
 } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -30,7 +33,7 @@ const actionByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>
       text: keysQuery(state).prefix,
     }),
   ],
-  ['e', onKey((key) => propose(editKey(key)))],
+  ['e', onKey((key, state) => propose(editKey(key, showsValues(state))))],
   ['i', onKey((key) => effect({ type: 'editInLine', key }))],
   ['C', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'copy', key }, text: key }))],
   ['R', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'rename', key }, text: key }))],
@@ -61,6 +64,8 @@ function onKey(handler: (key: string, state: DashboardState) => KeyAction): KeyH
 
 function revertAction(key: string, state: DashboardState): KeyAction {
   const { detail } = state.ui;
+  const open = openChange(state);
+  if (open) return propose(undoChange(open, lastRevision(state, open), showsValues(state)));
   const selected = detail?.type === 'key' ? detail.selected : undefined;
   const [last] = listedVersions(state);
   if (last === undefined) return showNotice('info', 'no earlier version found');

@@ -28,9 +28,9 @@ export interface ChangeRow {
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
   /** Author metadata. Nodes of 0.2 and earlier do not send it. */
   readonly author?: Author | undefined;
-  /** The value before the change, or undefined if there was none. */
+  /** The value before the change, from where it differs, or undefined if there was none. */
   readonly before: ValuePreview | undefined;
-  /** The value after the change, or undefined if there is none. */
+  /** The value after the change, from where it differs, or undefined if there is none. */
   readonly after: ValuePreview | undefined;
 }
 
@@ -69,9 +69,9 @@ export function changeColumns(
     textColumn('USER', 4, ({ author }) => author?.user || '-', { flexible: { min: 9 } }),
     textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
     { name: 'KEY', align: 'left', hideOrder: 0, flexible: { min: 20 }, text: ({ key }) => key },
-    textColumn('VALUE', 6, ({ after }) => textOf(after), { flexible: { min: 12 } }),
+    textColumn('VALUE', 6, ({ after }) => textOf(after), { flexible: { min: 22 } }),
     textColumn('OLD', 3, ({ before }) => textOf(before), {
-      flexible: { min: 8 },
+      flexible: { min: 22 },
       tone: () => 'dim',
     }),
     textColumn('NOTE', 1, ({ author }) => author?.note ?? '', { flexible: { min: 20 } }),

@@ -8,13 +8,13 @@ import {
   searchPattern,
 } from '../../terminal/text-search.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
-import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import { changedPart, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { KeyEntry } from '../lists/keys.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { KeyVersion } from '../state/model.ts';
-import { hasViewFocus, listedVersions, showsValues } from '../state/selectors.ts';
+import { hasViewFocus, lastRevision, listedVersions, showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
-import type { DashboardState, Detail } from '../state/state.ts';
+import type { DashboardState, Detail, OpenChange } from '../state/state.ts';
 import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
 import { nodeLines } from './node-detail.ts';
@@ -40,7 +40,7 @@ export function detailPaneProps(state: DashboardState, detail: Detail): TextPane
 
 /** Returns the "no match" message. For a truncated value, it also reports how much of the value was searched. */
 function noMatchText(state: DashboardState, detail: Detail): string {
-  if (detail.type === 'node') return 'no match';
+  if (detail.type === 'node' || detail.change) return 'no match';
   const { value } = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item ?? {};
   if (value === undefined || value.head.length >= value.sizeBytes) return 'no match';
   return `no match in the first ${Math.round(value.head.length / 1024)} KiB`;
@@ -73,6 +73,8 @@ export function detailText(state: DashboardState, detail: Detail): DetailText {
 
 function statusOf(state: DashboardState, detail: Detail): PaneStatus {
   if (detail.type === 'node') return paneStatus(state, 'nodeDetail');
+  // A past change cannot become stale.
+  if (detail.change) return { ...paneStatus(state, 'diff'), staleMs: undefined };
   return paneStatus(state, listedEntry(state, detail.key) ? 'keys' : 'keyDetail');
 }
 
@@ -93,10 +95,11 @@ function listedEntry(
 
 function keyLines(
   state: DashboardState,
-  { key, format, selected }: Extract<Detail, { type: 'key' }>,
+  { key, format, selected, change }: Extract<Detail, { type: 'key' }>,
 ): readonly Line[] {
   const detail = state.keyDetail.latest?.value;
   const { width } = contentArea(detailArea(state));
+  if (change) return diffLines(state, change, width);
   const entry = listedEntry(state, key);
   if (entry !== undefined)
     return [
@@ -105,8 +108,8 @@ function keyLines(
     ];
   if (detail?.key !== key) return [plain('loading', 'dim')];
   const { item, history } = detail;
-  const versions = listedVersions(state).flatMap((one) =>
-    versionLines(state, one, one.revision === selected),
+  const versions = listedVersions(state).flatMap((one, at) =>
+    versionLines(state, one, history[at + 1], one.revision === selected),
   );
   const past = versions.length > 0 ? [[], plain('Recent versions', 'strong'), ...versions] : [];
   if (item === undefined) return [plain('key not found', 'warning'), ...past];
@@ -123,16 +126,27 @@ function keyLines(
   ];
 }
 
+function diffLines(state: DashboardState, change: OpenChange, width: number): readonly Line[] {
+  const last = lastRevision(state, change);
+  const later = last > change.revision ? plain(`latest is rev ${last}  `, 'warning') : [];
+  const name = plain(`rev ${change.revision}${change.isDeletion ? ' deleted' : ''}  `, 'strong');
+  const diff = state.diff.latest?.value ?? (state.diff.failure ? [] : [plain('loading', 'dim')]);
+  const heading = [...name, ...later, ...authorLine(change.author)];
+  return [heading, ...renderValueLines(state, diff, 'auto', width)];
+}
+
 /** Lines per entry in the version list at the end of the pane. */
 export const linesPerVersion = 2;
 
 function versionLines(
   state: DashboardState,
   { revision, author, change }: KeyVersion,
+  older: KeyVersion | undefined,
   isSelected: boolean,
 ): readonly [Line, Line] {
+  const before = older?.change.type === 'set' ? older.change.value : undefined;
   const shown = (value: ValuePreview): string =>
-    showsValues(state) ? previewText(value) : formatBytes(value.sizeBytes);
+    showsValues(state) ? previewText(changedPart(value, before)) : formatBytes(value.sizeBytes);
   const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'focus' : 'dim');
   const text = change.type === 'set' ? shown(change.value) : `(${change.type})`;
   return [[...name, ...authorLine(author)], plain(`    ${text}`, isSelected ? 'strong' : 'normal')];

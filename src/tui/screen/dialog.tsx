@@ -1,14 +1,15 @@
 import { Box, Text } from 'ink';
 import type { ReactNode } from 'react';
-import { plain, type Tone, textOf } from '../../terminal/styled-text.ts';
+import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
-
+import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Confirmation, Dialog as OpenDialog, Setup } from '../state/state.ts';
 import { InputLine } from './input-line.tsx';
-import { Row } from './row.tsx';
+import { Row, Rows } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
-const limits = { widthMax: 64, linesPerSentence: 2, costLines: 7 } as const;
+/** A confirmation needs `fixedRows` besides its preview, and `nameRows` more in production. */
+const limits = { widthMax: 76, linesPerSentence: 2, fixedRows: 9, nameRows: 3 } as const;
 
 interface DialogProps {
   readonly dialog: OpenDialog | undefined;
@@ -44,7 +45,13 @@ export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNod
         backgroundColor="default"
       >
         {dialog.type === 'confirm' ? (
-          <ConfirmDialog {...dialog} setup={setup} hasDraft={hasDraft} width={width} />
+          <ConfirmDialog
+            {...dialog}
+            setup={setup}
+            hasDraft={hasDraft}
+            width={width}
+            rows={size.rows}
+          />
         ) : (
           <Menu {...dialog} width={width} rows={size.rows - 5} />
         )}
@@ -74,7 +81,7 @@ function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
 }
 
 function ConfirmDialog(
-  props: Confirmation & Pick<DialogProps, 'setup' | 'hasDraft'> & { readonly width: number },
+  props: Confirmation & Pick<DialogProps, 'setup' | 'hasDraft'> & Record<'width' | 'rows', number>,
 ): ReactNode {
   const { change, preview, typed, choice, width, hasDraft } = props;
   const { charset, isProduction, clusterName } = props.setup;
@@ -84,6 +91,7 @@ function ConfirmDialog(
       {shortenMiddle(printable(text, charset), limits.linesPerSentence * width, charset)}
     </Text>
   );
+  const room = props.rows - limits.fixedRows - (isProduction ? limits.nameRows : 0);
   const [verb] = change.title.split(' ');
   return (
     <>
@@ -92,9 +100,10 @@ function ConfirmDialog(
       {change.previewCommand !== undefined &&
         preview === undefined &&
         sentence('checking the impact', 'dim')}
-      {preview
-        ?.slice(0, limits.costLines)
-        .map((line) => sentence(textOf(line), line[0]?.tone === 'bad' ? 'bad' : 'warning'))}
+      <Rows
+        lines={previewRows(preview ?? [], Math.max(room, 3), { width, charset })}
+        width={width}
+      />
       {isProduction && (
         <Box flexDirection="column" marginTop={1}>
           {sentence(`Production: type the cluster name, ${clusterName}`, 'bad')}
@@ -117,4 +126,22 @@ function ConfirmDialog(
       </Box>
     </>
   );
+}
+
+/** Fits a command's output in `room` rows. Keeps its last lines, which hold warnings and the summary. */
+function previewRows(
+  preview: readonly Line[],
+  room: number,
+  area: Parameters<typeof wrapSpans>[1],
+): readonly Line[] {
+  // Only the lines of a diff have several spans. Its unchanged lines are omitted first.
+  const isContext = (line: Line): boolean => line.length > 1 && line.at(-1)?.tone === 'normal';
+  const all = preview.length > room ? preview.filter((line) => !isContext(line)) : preview;
+  const lines = all.toSpliced(room, all.length - 2 * room).flatMap((line) => {
+    const isStyled = line.length > 1 || line[0]?.tone === 'bad';
+    return wrapSpans(isStyled ? line : plain(textOf(line), 'warning'), area);
+  });
+  if (lines.length <= room) return lines;
+  const gap = plain('(more lines not shown)', 'dim');
+  return lines.toSpliced(Math.floor(0.7 * room) - 1, lines.length - room + 1, gap);
 }

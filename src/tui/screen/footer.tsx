@@ -124,7 +124,7 @@ const viewHints: Readonly<Record<View, Hints>> = {
   events: ['/ filter', 'Enter detail'],
   keys: ['/ search', 'Enter open', 'Left back', 'w watch', 'f flat'],
   raft: ['Enter detail', 'x actions', 's sort'],
-  changes: ['m since', '/ filter', 'Enter open', 'z freeze'],
+  changes: ['m since', '/ filter', 'Enter diff', 'z freeze'],
   leases: ['Enter keys', 'd revoke', '/ filter', 's sort'],
   locks: ['Enter open', 'd break', '/ filter'],
   sessions: ['/ filter', 's sort'],
@@ -175,9 +175,11 @@ function devHints(state: DashboardState): Hints {
 
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {
   if (detail?.type === 'node') return ['Esc back', '/ find', 'x actions'];
+  if (detail?.change) return ['Esc back', 'u undo change', 'Enter key', '/ find'];
   if (detail !== undefined)
     return [
       'Esc back',
+      'Enter diff',
       '/ find',
       'f format',
       ...(writes === 'on' ? ['u revert', ...keyWrites] : []),

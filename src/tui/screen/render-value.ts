@@ -1,5 +1,5 @@
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { valueLines } from '../../terminal/value-lines.ts';
+import { valueLines, wrapSpans } from '../../terminal/value-lines.ts';
 import type { ValueFormat, ValuePreview } from '../../terminal/value-preview.ts';
 import { showsValues } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -8,12 +8,12 @@ import type { DashboardState } from '../state/state.ts';
  * Caches each value's wrapped lines for rendering, scrolling and search. Wrapping a long value is too slow to repeat on
  * every frame.
  */
-const layoutCache = new WeakMap<ValuePreview, readonly [how: string, lines: readonly Line[]]>();
+const layoutCache = new WeakMap<object, readonly [how: string, lines: readonly Line[]]>();
 
-/** Renders a value at the given width, or a placeholder if values are hidden. */
+/** Renders a value or a diff at the given width, or a placeholder if values are hidden. */
 export function renderValueLines(
   state: DashboardState,
-  value: ValuePreview | undefined,
+  value: ValuePreview | readonly Line[] | undefined,
   format: ValueFormat,
   width: number,
 ): readonly Line[] {
@@ -23,7 +23,11 @@ export function renderValueLines(
   const cacheKey = `${format} ${width} ${charset}`;
   const cached = layoutCache.get(value);
   if (cached?.[0] === cacheKey) return cached[1];
-  const lines = valueLines(value, format, { width, charset });
+  const area = { width, charset };
+  const lines =
+    'head' in value
+      ? valueLines(value, format, area)
+      : value.flatMap((line) => wrapSpans(line, area));
   layoutCache.set(value, [cacheKey, lines]);
   return lines;
 }

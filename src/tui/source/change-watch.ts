@@ -1,6 +1,6 @@
 import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
+import { changedPart, createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/changes.ts';
 import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
@@ -102,7 +102,7 @@ export class ChangeWatch {
   }
 
   #toRow(event: WatchEvent): ChangeRow {
-    const before = this.#previewOf(event.previous);
+    const before = this.#previewOf(event.previous, event.type === 'set' ? event.item : undefined);
     if (event.type === 'delete') {
       const { revision, key, expired, author } = event;
       const type = expired ? 'expired' : 'deleted';
@@ -110,11 +110,21 @@ export class ChangeWatch {
     }
     const { modRevision: revision, key, version, author } = event.item;
     const type = version === 1 ? 'created' : 'changed';
-    return { revision, key, type, author, before, after: this.#previewOf(event.item) };
+    return {
+      revision,
+      key,
+      type,
+      author,
+      before,
+      after: this.#previewOf(event.item, event.previous),
+    };
   }
 
-  #previewOf(item: Item | undefined): ValuePreview | undefined {
-    return item && createPreview(item.value, limits.previewBytes);
+  #previewOf(item: Item | undefined, other: Item | undefined): ValuePreview | undefined {
+    if (item === undefined) return undefined;
+    const whole = ({ value }: Item): ValuePreview => ({ head: value, sizeBytes: value.length });
+    const { head, sizeBytes } = changedPart(whole(item), other && whole(other));
+    return { ...createPreview(head, limits.previewBytes), sizeBytes };
   }
 
   #publish(): void {

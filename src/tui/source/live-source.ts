@@ -11,6 +11,7 @@ import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
 import { pollLeases, pollSessions } from './lease-polls.ts';
+import { loadDiff } from './load-diff.ts';
 import { NodeStreams } from './node-streams.ts';
 import { PageCache } from './page-cache.ts';
 import { Polling } from './polling.ts';
@@ -177,6 +178,7 @@ export class LiveSource {
       const watch = new ChangeWatch(context, query);
       return [(own) => watch.follow(own)];
     });
+    this.#syncPane('diff', wanted.diff, (change) => [loadDiff(context, change)]);
     this.#syncPane('keyDetail', wanted.keyDetail, (key) => {
       const watch = new KeyWatch(context, key);
       return [(own) => watch.follow(own), (own) => watch.pollDuringOutage(own)];

@@ -1,6 +1,14 @@
 import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
-import { type Change, deleteFolder, deleteKey, expireKey, moveKey, setKey } from './changes.ts';
+import {
+  type Change,
+  deleteFolder,
+  deleteKey,
+  expireKey,
+  moveKey,
+  setKey,
+  undoChange,
+} from './changes.ts';
 
 const cluster = commandsForEachTest({ sharesClient: true });
 
@@ -60,4 +68,13 @@ it('replaces and deletes nothing that the user has not seen', async () => {
     expect(await run(command)).toMatch(/^failed/);
   }
   expect(await stored()).toEqual({ a: '1', b: '2' });
+});
+
+it('undoes a change, and only those later changes that the user has seen', async () => {
+  for (const value of '123') cluster.setKeys({ a: value });
+  const undo = (last: number) => run(undoChange({ key: 'a', revision: 2 }, last, true).command);
+  expect(await undo(2)).toMatch(/^failed/);
+  expect(await stored()).toEqual({ a: '3' });
+  await undo(3);
+  expect(await stored()).toEqual({ a: '1' });
 });

@@ -38,8 +38,13 @@ export function setKey(key: string, value: string, revision: number | undefined)
   };
 }
 
-export function editKey(key: string): Change {
-  return { title: `Edit ${key}`, command: buildCommand('edit', key), opensEditor: true };
+/** While values are hidden, passes -q so that `edit` does not print its diff. */
+export function editKey(key: string, showsValues: boolean): Change {
+  return {
+    title: `Edit ${key}`,
+    command: buildCommand(showsValues ? 'edit' : 'edit -q', key),
+    opensEditor: true,
+  };
 }
 
 export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Change {
@@ -70,6 +75,15 @@ export function deleteKey(key: string, revision: number | undefined): Change {
 export function revertKey(key: string, to: number, last: number, showsValues: boolean): Change {
   const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;
   return withDryRun(`Revert ${key} to revision ${to}`, start, key);
+}
+
+type KeyAt = { readonly key: string; readonly revision: number };
+
+/** Like `revertKey`, but restores the state before `revision`, which also discards any changes up to `last`. */
+export function undoChange({ key, revision }: KeyAt, last: number, showsValues: boolean): Change {
+  const [force, later] = last > revision ? [' --force', ' and all later changes'] : ['', ''];
+  const start = `revert -y${showsValues ? '' : ' -q'} --undo ${revision}${force} --if-rev ${last}`;
+  return withDryRun(`Undo revision ${revision}${later} of ${key}`, start, key);
 }
 
 export function deleteFolder(prefix: string): Change {

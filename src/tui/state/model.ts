@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Finding } from '../../client/health/finding.ts';
 import type { Author, SessionsResult } from '../../client/kv-api.ts';
+import type { Line } from '../../terminal/styled-text.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { WatchedChanges } from '../lists/changes.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -34,6 +35,8 @@ export interface Parts {
   /** Details of the node or key open in `ui.detail`. */
   readonly nodeDetail: { readonly id: string; readonly info: mokv.v1.NodeInfoResponse };
   readonly keyDetail: KeyDetail;
+  /** The diff of the change open in `ui.detail`, not yet wrapped. */
+  readonly diff: readonly Line[];
 }
 
 export type Part = keyof Parts;

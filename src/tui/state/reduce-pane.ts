@@ -3,7 +3,7 @@ import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
-import { readOnlyMessage, shownCluster, valueSearchText } from './selectors.ts';
+import { openChange, readOnlyMessage, shownCluster, valueSearchText } from './selectors.ts';
 import {
   type DashboardState,
   type Detail,
@@ -87,7 +87,7 @@ function dismiss(state: DashboardState): DashboardState {
   if (dialog !== undefined) return withUi(state, { dialog: undefined });
   if (prompt !== undefined) return withoutPrompt(state, prompt);
   if (detail?.search && detail.search.text !== valueSearchText(state)) return withSearch(state, '');
-  if (detail !== undefined) return withUi(state, { detail: undefined });
+  if (detail !== undefined) return withUi(state, { detail: openChange(state)?.back });
   if (view !== 'load' && lists[view].filter !== '') return withFilter(state, '');
   if (view === 'keys' && state.ui.keys.prefix !== '') return withParentPrefix(state);
   if (state.ui.isZoomed) return withUi(state, { isZoomed: false });
@@ -160,10 +160,11 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
  */
 function openDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
-  return withSearch(
-    withUi({ ...state, [part]: emptyResource }, { detail }),
-    valueSearchText(state),
-  );
+  // A key's watch keeps running between the key and its diffs, and would not send its data again.
+  const open = state.ui.detail;
+  const isSameKey = open?.type === 'key' && detail.type === 'key' && open.key === detail.key;
+  const cleared = { ...state, diff: emptyResource, ...(!isSameKey && { [part]: emptyResource }) };
+  return withSearch(withUi(cleared, { detail }), valueSearchText(state));
 }
 
 function withNextFormat(state: DashboardState): DashboardState {

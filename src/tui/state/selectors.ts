@@ -2,7 +2,7 @@ import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, parseSearch } from '../lists/keys.ts';
 import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
-import type { DashboardState } from './state.ts';
+import type { DashboardState, OpenChange } from './state.ts';
 
 const limits = { rowsMin: 10, rowsMax: 200 } as const;
 
@@ -131,9 +131,19 @@ export function wheelScrollOffset(
   return peek?.id === id ? peek.scroll : undefined;
 }
 
+/** Returns the change whose diff is open. */
+export function openChange({ ui: { detail } }: DashboardState): OpenChange | undefined {
+  return detail?.type === 'key' ? detail.change : undefined;
+}
+
+/** Returns the latest known revision of a change's key. */
+export function lastRevision({ keyDetail }: DashboardState, { revision }: OpenChange): number {
+  return Math.max(keyDetail.latest?.value.history[0]?.revision ?? 0, revision);
+}
+
 /** Returns the open key's versions, newest first. Empty if only the current version is known. */
 export function listedVersions({ ui, keyDetail }: DashboardState): readonly KeyVersion[] {
   const known = keyDetail.latest?.value;
-  const isOpen = ui.detail?.type === 'key' && known?.key === ui.detail.key;
+  const isOpen = ui.detail?.type === 'key' && known?.key === ui.detail.key && !ui.detail.change;
   return isOpen && known.history.length > 1 ? known.history : [];
 }

@@ -2,7 +2,7 @@ import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
-import type { WatchQuery } from '../lists/changes.ts';
+import type { ChangeRow, WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
 import type { Change } from './changes.ts';
 import type { ClusterState, Resource, Resources } from './model.ts';
@@ -138,8 +138,16 @@ export type Detail = {
       readonly format: ValueFormat;
       /** The revision of the version selected in the key's history. */
       readonly selected?: number | undefined;
+      /** If set, the pane shows the diff of this change instead of the key. */
+      readonly change?: OpenChange | undefined;
     }
 );
+
+export interface OpenChange extends Pick<ChangeRow, 'key' | 'revision' | 'author'> {
+  readonly isDeletion: boolean;
+  /** The pane that Esc returns to. */
+  readonly back: Detail | undefined;
+}
 
 export interface TextSearch {
   readonly text: string;
@@ -264,6 +272,7 @@ export function initialState({
     sessions: emptyResource,
     nodeDetail: emptyResource,
     keyDetail: emptyResource,
+    diff: emptyResource,
     ui: {
       view: setup.host === 'dev' ? 'nodes' : 'keys',
       size,

@@ -2,9 +2,9 @@ import type { Consistency } from '../../client/kv-api.ts';
 import type { WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
 import { selectedEntry } from './lists.ts';
-import { keysQuery } from './selectors.ts';
+import { keysQuery, openChange } from './selectors.ts';
 import { consistencyOf } from './staleness.ts';
-import type { DashboardState } from './state.ts';
+import type { DashboardState, OpenChange } from './state.ts';
 
 /** Data to fetch in addition to the cluster status, load and events, which are always fetched. */
 export interface Subscriptions {
@@ -16,6 +16,7 @@ export interface Subscriptions {
   readonly sessions?: boolean;
   readonly nodeDetail?: string | undefined;
   readonly keyDetail?: string | undefined;
+  readonly diff?: OpenChange | undefined;
 }
 
 export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values'> {
@@ -56,5 +57,6 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
     sessions: view === 'sessions',
     nodeDetail: detail?.type === 'node' ? detail.id : undefined,
     keyDetail: detail?.type === 'key' ? detail.key : undefined,
+    diff: openChange(state),
   };
 }
