@@ -50,6 +50,13 @@ function withManyKeys(state: DashboardState): DashboardState {
   return arrive(state, exampleNowMs, [{ type: 'keys', value }]);
 }
 
+it('finds the third pane of a row on a wide screen', () => {
+  const wide = exampleDashboard({ size: { columns: 200, rows: 50 } });
+  const { row } = cellOf(wide, '[3] Events');
+  const click = { type: 'click', row: row + 1, column: 195 } as const;
+  expect(mouseActions(wide, click).reduce(reduce, wide).ui.view).toBe('events');
+});
+
 it.each([small, large])(
   'focuses and selects what is drawn under a click at $ui.size.columns columns',
   (state) => {

@@ -25,7 +25,7 @@ export interface Column<Row> {
   readonly shorten?: 'middle';
   /** The search pattern for this column. Truncation keeps the first match visible. */
   readonly highlightPattern?: RegExp | undefined;
-  /** Shown only in wide mode (Ctrl-W). */
+  /** Shown only in wide mode (Ctrl-W), or if the table has plenty of room. */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;
   readonly tone?: (row: Row) => Tone;

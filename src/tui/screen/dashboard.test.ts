@@ -41,10 +41,13 @@ describe('a frame', () => {
     );
   });
 
-  it.each(['80x24', '120x40'])('of every view at %s matches the golden file', async (size) => {
-    const frames = views.map((view) => textOf(inView(sized(size), view)).join('\n'));
-    await expect(asFile(frames)).toMatchFileSnapshot(`golden/views-${size}.txt`);
-  });
+  it.each(['80x24', '120x40', '200x50'])(
+    'of every view at %s matches the golden file',
+    async (size) => {
+      const frames = views.map((view) => textOf(inView(sized(size), view)).join('\n'));
+      await expect(asFile(frames)).toMatchFileSnapshot(`golden/views-${size}.txt`);
+    },
+  );
 
   it.each(['50x12'])('with room for one pane at %s matches the golden file', async (size) => {
     const frames = views.map((view) => textOf(inView(sized(size), view)).join('\n'));

@@ -115,7 +115,7 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
       return (
         <ListPane
           {...listPaneProps(state, kind, area)}
-          foot={kind === 'nodes' && nodesFooter(state)}
+          foot={kind === 'nodes' && nodesFooter(state, area.width - 3)}
         />
       );
   }
@@ -124,9 +124,8 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
 /**
  * Renders the nodes pane's footer: the connection error, or the latest event if the events pane is hidden or narrow.
  */
-function nodesFooter(state: DashboardState): ReactNode {
+function nodesFooter(state: DashboardState, width: number): ReactNode {
   const { connection, cluster, ui } = state;
-  const width = ui.size.columns - 3;
   if (connection.type === 'stale' && cluster.latest !== undefined)
     return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
   const { nodes, strip } = computeBands(state);

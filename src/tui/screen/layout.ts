@@ -28,13 +28,24 @@ export function computeBands(state: DashboardState): Bands {
   if (size.rows < 18 || isZoomed)
     return { ...none, tabs, [hasConsoleFocus(state) ? 'console' : 'view']: body - tabs };
   const count = shownCluster(state)?.nodes.length || 1;
-  const nodes = Math.min(count + 3, Math.floor(body * 0.41));
+  const nodes = Math.min(Math.max(count + 3, isWideScreen(state) ? 8 : 0), Math.floor(body * 0.41));
   const rest = body - tabs - nodes;
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
-  const strip = isLargeScreen(size) ? Math.max(Math.round(rest * 0.22), 5) : 0;
+  // On a wide screen, the load and events panes are next to other panes, so only a watch needs the strip.
+  const hasStrip = isWideScreen(state) ? isWatching(state) : isLargeScreen(size);
+  const strip = hasStrip ? Math.max(Math.round(rest * 0.22), 5) : 0;
   const own = consoleHeight(state, rest - strip);
   const findings = findingsHeight(state, rest - strip - own);
   return { tabs, nodes, findings, strip, view: rest - strip - findings - own, console: own };
+}
+
+/** Whether the terminal has room for panes next to the nodes and the main view. */
+export function isWideScreen({ ui: { size } }: DashboardState): boolean {
+  return size.columns >= 190 && size.rows >= 30;
+}
+
+export function isWatching({ ui }: DashboardState): boolean {
+  return ui.watch?.isPinned === true && ui.view !== 'changes';
 }
 
 /** Returns the findings pane's height, or 0 if the cluster is healthy or there is no space for a finding and its fix. */
@@ -75,9 +86,12 @@ export function contentArea({ width, height }: Area): Area {
   return { width: width - 4, height: height - 2 };
 }
 
-/** Splits an area into left and right panes. The right pane is wider, because it shows values and event messages. */
-export function split({ width, height }: Area): readonly [Area, Area] {
-  const left = Math.round(width * 0.45);
+/**
+ * Splits an area into left and right panes. By default, the right pane is wider, because it shows values and event
+ * messages.
+ */
+export function split({ width, height }: Area, leftShare = 0.45): readonly [Area, Area] {
+  const left = Math.round(width * leftShare);
   return [
     { width: left, height },
     { width: width - left, height },

@@ -1,5 +1,5 @@
-import type { DashboardState, ListView } from '../state/state.ts';
-import { type Area, computeBands, detailArea, split } from './layout.ts';
+import type { DashboardState, ListView, View } from '../state/state.ts';
+import { type Area, computeBands, detailArea, isWatching, isWideScreen, split } from './layout.ts';
 
 type PaneKind =
   | ListView
@@ -12,6 +12,9 @@ type PaneKind =
   | 'help'
   | 'console'
   | 'findings';
+
+/** Views with enough columns to fill a wide screen. */
+const fullWidthViews: readonly View[] = ['changes', 'sessions'];
 
 interface SizedPane {
   readonly kind: PaneKind;
@@ -29,7 +32,7 @@ export function paneBands(state: DashboardState): readonly (readonly PlacedPane[
   const { tabs, nodes, findings, strip, view, console } = computeBands(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
   const bands: readonly (readonly SizedPane[])[] = [
-    nodes > 0 ? [{ kind: 'nodes', area: band(nodes) }] : [],
+    nodes > 0 ? topPanes(state, band(nodes)) : [],
     findings > 0 ? [{ kind: 'findings', area: band(findings) }] : [],
     strip > 0 ? stripPanes(state, band(strip)) : [],
     view > 0 ? viewPanes(state, band(view)) : [],
@@ -39,7 +42,10 @@ export function paneBands(state: DashboardState): readonly (readonly PlacedPane[
   return bands.map((panes) => {
     const top = next;
     next += panes[0]?.area.height ?? 0;
-    return panes.map((pane, at) => ({ ...pane, top, left: panes[at - 1]?.area.width ?? 0 }));
+    return panes.map((pane, at) => {
+      const left = panes.slice(0, at).reduce((sum, { area }) => sum + area.width, 0);
+      return { ...pane, top, left };
+    });
   });
 }
 
@@ -55,11 +61,21 @@ export function paneAt(
     );
 }
 
+function topPanes(state: DashboardState, area: Area): readonly SizedPane[] {
+  if (!isWideScreen(state) || state.ui.view === 'load') return [{ kind: 'nodes', area }];
+  const [left, right] = split(area, 0.7);
+  return [
+    { kind: 'nodes', area: left },
+    { kind: 'loadStrip', area: right },
+  ];
+}
+
 /**
  * Returns the row of compact panes, normally load and events. If either is already the main view, the keys pane
  * replaces it. A pinned watch replaces the load pane.
  */
 function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
+  if (isWideScreen(state)) return [{ kind: 'changes', area }];
   const [left, right] = split(area);
   const { view } = state.ui;
   const unwatched = view === 'load' ? 'keys' : 'loadStrip';
@@ -78,7 +94,12 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
     const own = { kind: 'detail', area: detailArea(state) } as const;
     return own.area.width < area.width ? [{ kind: 'keys', area: split(area)[0] }, own] : [own];
   }
-  return view === 'load' || isZoomed ? [{ kind: view, area }] : listPanes(state, view, area);
+  if (isZoomed) return [{ kind: view, area }];
+  const mainPanes = (own: Area): readonly SizedPane[] =>
+    view === 'load' ? [{ kind: view, area: own }] : listPanes(state, view, own);
+  if (!isWideScreen(state) || fullWidthViews.includes(view)) return mainPanes(area);
+  const [main, side] = split(area, 0.6);
+  return [...mainPanes(main), { kind: view === 'events' ? 'keys' : 'events', area: side }];
 }
 
 /** Returns a list pane and, if there is space, its side pane. */
@@ -100,8 +121,4 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
     { kind: list, area: isWide ? wide : narrow },
     { kind: hasWatch ? 'changes' : sidePane, area: isWide ? narrow : wide },
   ];
-}
-
-function isWatching({ ui }: DashboardState): boolean {
-  return ui.watch?.isPinned === true && ui.view !== 'changes';
 }

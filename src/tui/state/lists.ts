@@ -16,6 +16,9 @@ import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from '
 import type { DashboardState, ListView } from './state.ts';
 import { revisionTimeLookup } from './time-or-revision.ts';
 
+/** A table of this width shows its wide columns without Ctrl-W. */
+const limits = { wideCells: 130 } as const;
+
 /** A view's sorted and filtered rows, and its selection. */
 export interface List {
   readonly ids: readonly string[];
@@ -114,7 +117,7 @@ export function plainList<Row>(
         rows: rows.slice(from, to),
         width,
         charset: setup.charset,
-        wide: ui.wide,
+        wide: ui.wide || width >= limits.wideCells,
       }),
   };
 }
