@@ -1,5 +1,6 @@
 import type { NodeVerb } from '../../terminal/dashboard-host.ts';
 import { showNotice } from '../state/actions.ts';
+import { hasChosenNode } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { selectedNode } from './selection.ts';
@@ -8,15 +9,8 @@ import { selectedNode } from './selection.ts';
 export function devKeyActions(state: DashboardState, key: string): KeyAction[] | undefined {
   if (state.setup.host !== 'dev') return undefined;
   if (key === 'U') return [controlAction(state, 'start', undefined)];
-  return key === 'K' ? [controlAction(state, 'kill', chosenNodeId(state))] : undefined;
-}
-
-/** Returns the node that the user selected. Until the user moves it, the Nodes view's cursor follows the leader. */
-export function chosenNodeId(state: DashboardState): string | undefined {
-  const { view, detail, lists } = state.ui;
-  const followsLeader =
-    view === 'nodes' && !detail && !lists.nodes.selectedId && !lists.nodes.filter;
-  return followsLeader ? undefined : selectedNode(state)?.id;
+  if (key !== 'K') return undefined;
+  return [controlAction(state, 'kill', hasChosenNode(state) ? selectedNode(state)?.id : undefined)];
 }
 
 /**

@@ -1,8 +1,7 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { chosenNodeId } from '../input/dev-keys.ts';
-import { interruptVerb, showsValues } from '../state/selectors.ts';
+import { hasChosenNode, interruptVerb, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { InputLine } from './input-line.tsx';
@@ -170,7 +169,7 @@ function quitHint({ setup }: DashboardState): string {
 
 function devHints(state: DashboardState): Hints {
   if (state.setup.host !== 'dev') return [];
-  return [`K kill ${chosenNodeId(state) === undefined ? 'leader' : 'node'}`, 'U restart'];
+  return [hasChosenNode(state) ? 'K kill node' : 'K kill leader', 'U restart'];
 }
 
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {

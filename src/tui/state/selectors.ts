@@ -96,6 +96,12 @@ export function interruptVerb({
   return watch?.isPinned ? 'unwatch' : 'quit';
 }
 
+/** Whether the user has selected a node. Until the user moves it, the Nodes view's cursor follows the leader. */
+export function hasChosenNode({ ui: { view, detail, lists } }: DashboardState): boolean {
+  const { selectedId, filter } = lists.nodes;
+  return view === 'raft' || (view === 'nodes' && Boolean(detail ?? selectedId ?? filter));
+}
+
 export function showsValues({ ui }: DashboardState): boolean {
   return ui.keys.values === 'shown';
 }
