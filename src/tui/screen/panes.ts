@@ -98,7 +98,8 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   const mainPanes = (own: Area): readonly SizedPane[] =>
     view === 'load' ? [{ kind: view, area: own }] : listPanes(state, view, own);
   if (!isWideScreen(state) || fullWidthViews.includes(view)) return mainPanes(area);
-  const [main, side] = split(area, 0.6);
+  // The Raft view's two tables need more room than a list and its preview.
+  const [main, side] = split(area, view === 'raft' ? 0.7 : 0.6);
   return [...mainPanes(main), { kind: view === 'events' ? 'keys' : 'events', area: side }];
 }
 
