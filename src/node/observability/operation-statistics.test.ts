@@ -102,3 +102,14 @@ describe('statistics', () => {
     expect(seen).toEqual(statistics.last(900).slice(0, seen.length));
   });
 });
+
+it('reports a stall of the event loop', async () => {
+  const stall = Promise.withResolvers<number>();
+  const statistics = new Statistics(
+    () => ({ keys: 0, revision: 0, appliedIndex: 0 }),
+    stall.resolve,
+  );
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3100);
+  expect(await stall.promise).toBeGreaterThanOrEqual(2100);
+  statistics.close();
+});

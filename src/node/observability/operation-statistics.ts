@@ -12,6 +12,8 @@ const limits = {
   /** 15 minutes of one-second buckets. */
   bucketsMax: 900,
   tickMs: 1000,
+  /** A tick that is this late means that the process was paused or blocked. */
+  stallMs: 2000,
 } as const;
 
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
@@ -83,6 +85,7 @@ export interface NodeGauges {
 export class Statistics {
   readonly loopDelay = new LoopDelay();
   readonly #gauges: () => NodeGauges;
+  readonly #onStall: ((durationMs: number) => void) | undefined;
   readonly #counters = new Map(operationKinds.map((kind) => [kind, new OperationCounter(kind)]));
   readonly #buckets: StatisticsBucket[] = [];
   readonly #listeners = new Set<(bucket: StatisticsBucket) => void>();
@@ -91,8 +94,9 @@ export class Statistics {
   #cpu = process.cpuUsage();
   #cpuReadMs = performance.now();
 
-  constructor(gauges: () => NodeGauges) {
+  constructor(gauges: () => NodeGauges, onStall?: (durationMs: number) => void) {
     this.#gauges = gauges;
+    this.#onStall = onStall;
     this.#timer = setInterval(() => this.#closeBucket(), limits.tickMs);
   }
 
@@ -146,6 +150,8 @@ export class Statistics {
   }
 
   #closeBucket(): void {
+    const lateMs = Math.round(performance.now() - this.#cpuReadMs - limits.tickMs);
+    if (lateMs >= limits.stallMs) this.#onStall?.(lateMs);
     const { rss, heapUsed } = process.memoryUsage();
     const bucket: StatisticsBucket = {
       ...this.#gauges(),

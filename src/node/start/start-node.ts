@@ -311,7 +311,7 @@ function awaitsCommit(replica: Replica, forwarding: Forwarding): boolean {
 }
 
 function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
-  const { config, node, log, alarms, readiness } = parts;
+  const { config, node, log, alarms, readiness, journal } = parts;
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
   );
@@ -321,7 +321,10 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
       ...storeAlarms(node, config.memory),
     ]),
   );
-  const statistics = new Statistics(() => node.status());
+  const statistics = new Statistics(
+    () => node.status(),
+    (ms) => journal.record({ code: 'stalled', node: node.id, duration_ms: ms }),
+  );
   shutdown.add(() => statistics.close());
   shutdown.add(
     node.followChanges({

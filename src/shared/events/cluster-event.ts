@@ -28,6 +28,7 @@ export const catalog = {
   'gossip-left': ['member-left', '{node} left the pool', 'address'],
 
   'slow-write': ['slow', 'a synced write to the log took {duration_ms} ms'],
+  stalled: ['slow', '{node} was unresponsive for {duration_ms} ms'],
   'snapshot-saved': ['snapshot', 'snapshot at {index} saved in {duration_ms} ms'],
   'snapshot-installed': ['restore', 'snapshot at {index} received and restored'],
   restored: [

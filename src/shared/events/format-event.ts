@@ -1,4 +1,4 @@
-import { count } from '../text/quantity.ts';
+import { count, formatShortDuration } from '../text/quantity.ts';
 import {
   type AdminAction,
   type CatalogEvent,
@@ -49,6 +49,8 @@ function reword(event: CatalogEvent): string | undefined {
       return `${event.node} started an election in term ${event.term}`;
     case 'slow-write':
       return `a log write and fsync took ${event.duration_ms} ms`;
+    case 'stalled':
+      return `${event.node} was paused or blocked for ${formatShortDuration(event.duration_ms)}`;
     case 'entries-lost':
       return `${event.peer} lost log entries: it acknowledged index ${event.acknowledged}, but its last index is ${event.index}`;
     case 'peer-outdated':

@@ -13,6 +13,16 @@ export interface EventRow extends WireEvent {
   readonly timeMs: number;
   /** All nodes that reported this event within a few seconds of each other. */
   readonly seenBy: readonly string[];
+  /** The reports that were merged into this one, which have their own times and fields. */
+  readonly merged?: readonly EventRow[];
+}
+
+/** Splits a merged event into one report per node. */
+export function reportsOf(event: EventRow): readonly EventRow[] {
+  return event.seenBy.map(
+    (node) =>
+      event.merged?.find(({ seenBy }) => seenBy[0] === node) ?? { ...event, seenBy: [node] },
+  );
 }
 
 export function toEventRow(event: mokv.v1.ClusterEvent): EventRow {
@@ -39,6 +49,11 @@ export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
 export function formatSpan(ms: number): string {
   if (ms >= 60_000) return formatAge(ms);
   return `${ms < 10_000 ? Math.max(Math.round(ms / 100), 1) / 10 : Math.floor(ms / 1000)} s`;
+}
+
+/** Whether the event is a notice that a busy node repeats every few seconds. */
+export function isRoutine({ type, fields }: EventRow): boolean {
+  return type === 'snapshot' || (type === 'slow' && fields?.code !== 'stalled');
 }
 
 export function eventTone({ type }: EventRow): Tone {

@@ -38,13 +38,18 @@ it('reports starts, failures, transfers, quorum loss and membership changes', ()
       "n1 cannot reach n2",
       "n1 cannot reach n3",
       "n2 started again",
-      "n1 elected at 14:02:13, after 16 s without a leader",
+      "n1 elected at 14:02:13",
       "n3 started again",
       "n4 started",
       "n4 joined as a voter",
       "n4 was removed (requested by anonymous)",
     ]
   `);
+});
+
+it('measures the loss of quorum, and no other outage', () => {
+  const { outages } = buildTimeline(eventsOf(recorded), ['n1', 'n2', 'n3']);
+  expect(outages.flatMap(({ fromMs, toMs }) => (toMs ? [toMs - fromMs] : []))).toEqual([16_543]);
 });
 
 it('builds the same timeline from the fields of a new node, without reading its text', () => {
@@ -54,9 +59,9 @@ it('builds the same timeline from the fields of a new node, without reading its 
     ...encodeEvent(decodeEvent(row) ?? expect.unreachable(row.text)),
   }));
   const groups = (rows: EventRow[]) =>
-    buildTimeline(rows).map(({ tone, events }) => [tone, events.map(({ id }) => id)]);
+    entriesOf(rows).map(({ tone, events }) => [tone, events.map(({ id }) => id)]);
   expect(
-    buildTimeline(newer)
+    entriesOf(newer)
       .map(({ text }) => text)
       .reverse(),
   ).toEqual(timelineTexts(recorded));
@@ -68,7 +73,7 @@ it('builds the same timeline from the fields of a new node, without reading its 
 it('assigns each event to exactly one entry, for any range of events', () => {
   const all = eventsOf(recorded);
   for (const events of all.flatMap((_, at) => [all.slice(at), all.slice(0, at)])) {
-    const timeline = buildTimeline(events);
+    const timeline = entriesOf(events);
     expect(timeline.flatMap((line) => line.events.map(({ id }) => id)).sort()).toEqual(
       events.map(({ id }) => id).sort(),
     );
@@ -78,7 +83,7 @@ it('assigns each event to exactly one entry, for any range of events', () => {
 
 it("keeps an entry's ID as it grows", () => {
   const [before, after] = [8600, 15_000].map(
-    (ms) => buildTimeline(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
+    (ms) => entriesOf(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
   );
   expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost contact with leader n3' });
 });
@@ -86,7 +91,7 @@ it("keeps an entry's ID as it grows", () => {
 it('reports no exact outage when older nodes omit their last leader contact', () => {
   const timeline = timelineTexts(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
   expect(timeline).toContain('n2 is unreachable; n3 elected at 14:00:30');
-  expect(timeline).toContain('n1 elected at 14:02:13, after over 16 s without a leader');
+  expect(timeline).toContain('n1 elected at 14:02:13');
 });
 
 it('does not count the time for which one follower was cut off as an outage', () => {
@@ -103,7 +108,7 @@ it('does not count the time for which one follower was cut off as an outage', ()
     'n1 is the leader',
     'n3 lost contact with leader n1 for 5 s',
     'n3 lost contact with leader n1',
-    'n2 elected at 14:01:30',
+    'n2 elected at 14:01:30, after 0.3 s without a leader',
   ]);
 });
 
@@ -120,7 +125,7 @@ it('ignores stale heartbeats reported by a paused follower', () => {
   ).toEqual([
     'n1 is the leader',
     'n1 stepped down (no quorum answered within the lease)',
-    'n2 elected at 14:00:26, after 21 s without a leader',
+    'n2 elected at 14:00:26',
   ]);
 });
 
@@ -161,15 +166,19 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
   ).toEqual([
     'user "b" was denied Get',
     '2 denials, last: user "a" was denied Set',
-    '2 slow writes, last: n1: a write took 700 ms',
+    '2 slow writes, last at 14:00:00: n1: a write took 700 ms',
     'it is dark (the moon)',
     'cleared after 8 s: n2: its disk is slow',
   ]);
 });
 
+function entriesOf(events: readonly EventRow[]) {
+  return buildTimeline(events, ['n1', 'n2', 'n3']).entries;
+}
+
 /** Input and output are both oldest first. */
 function timelineTexts(lines: readonly string[]): string[] {
-  return buildTimeline(eventsOf(lines))
+  return entriesOf(eventsOf(lines))
     .map(({ text }) => text)
     .reverse();
 }

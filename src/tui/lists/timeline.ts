@@ -3,7 +3,8 @@ import { decodeEvent } from '../../shared/events/event-codec.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
-import { type EventRow, eventTone, formatSpan } from './events.ts';
+import { type EventRow, eventTone, formatSpan, isRoutine } from './events.ts';
+import { findOutages, type Outage } from './outages.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
@@ -22,6 +23,8 @@ const limits = {
    * not report it.
    */
   reconnectMs: 1000,
+  /** An outage up to this long is an ordinary failover, which the entry for its election reports. */
+  failoverMs: 3000,
 } as const;
 
 /** A timeline entry, which may summarize many events reported by different nodes. */
@@ -48,13 +51,20 @@ export const timelineColumns: readonly Column<TimelineEntry>[] = [
   textColumn('EVENT', 0, ({ text }) => text, { flexible: { min: 30 }, tone: ({ tone }) => tone }),
 ];
 
-/** Groups events into timeline entries, each event in exactly one. Input and output are both newest first. */
-export function buildTimeline(events: readonly EventRow[]): readonly TimelineEntry[] {
+/**
+ * Groups events into timeline entries, each event in exactly one, and returns the outages that need an entry of their
+ * own. The events and entries are newest first.
+ */
+export function buildTimeline(
+  events: readonly EventRow[],
+  voters: readonly string[],
+): { readonly entries: readonly TimelineEntry[]; readonly outages: readonly Outage[] } {
+  const outages = findOutages(events.toReversed(), voters);
   const timeline: Timeline = {
     lines: new Set(),
     latest: new Map(),
     absent: new Map(),
-    unreliable: new Set(),
+    failovers: outages.filter(isFailover),
     index: 1,
   };
   for (const row of events.toReversed()) {
@@ -62,7 +72,13 @@ export function buildTimeline(events: readonly EventRow[]): readonly TimelineEnt
     lineFor(timeline, event).events.push(event);
   }
   for (const line of timeline.lines) line.events.reverse().sort(newestFirst);
-  return [...timeline.lines].reverse().sort(newestFirst);
+  const entries = [...timeline.lines].reverse().sort(newestFirst);
+  return { entries, outages: outages.filter((one) => !isFailover(one)) };
+}
+
+function isFailover({ fromMs, toMs = Number.POSITIVE_INFINITY, onset, term }: Outage): boolean {
+  if (onset === 'started' && term) return false;
+  return toMs - fromMs < (onset === 'exact' && term ? limits.failoverMs : limits.reconnectMs);
 }
 
 type Report = EventRow & (ClusterEvent | { readonly code: 'unknown' });
@@ -97,11 +113,7 @@ interface Timeline {
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
   leaderLoss?: Line | undefined;
-  /**
-   * Leader-loss events to ignore when measuring an outage. The reporting node may have been paused and then processed
-   * old heartbeats, so its last-contact time is unreliable.
-   */
-  readonly unreliable: Set<Report>;
+  readonly failovers: readonly Outage[];
 }
 
 function lineFor(timeline: Timeline, event: Report): Line {
@@ -167,15 +179,11 @@ function onLeaderLost(timeline: Timeline, event: Report, term: number): Line {
  */
 function leaderLossEntry(timeline: Timeline, event: Report): Line {
   const { leaderLoss } = timeline;
-  if (timeline.latest.get(`alarm ${event.seenBy[0]} behind `)?.tone === 'bad')
-    timeline.unreliable.add(event);
   const isSame =
     event.type === 'election' || leaderLoss?.events.some(({ type }) => type === 'step-down');
   if (leaderLoss && (isSame || lastContactMs(event) - leaderLoss.timeMs <= limits.stepMs))
     return leaderLoss;
-  const line = addEntry(timeline, event, { tone: 'warning' });
-  if (leaderLoss && event.type !== 'step-down') timeline.unreliable.add(event);
-  return line;
+  return addEntry(timeline, event, { tone: 'warning' });
 }
 
 function onLeaderFound(timeline: Timeline, event: Report, id: string, term: number): Line {
@@ -196,7 +204,7 @@ function onLeaderFound(timeline: Timeline, event: Report, id: string, term: numb
   const line =
     leaderLoss === undefined
       ? addEntry(timeline, event, { text: summary, tone: 'leader' })
-      : (transfer ?? onElected(timeline, event, leaderLoss, { id, summary }));
+      : (transfer ?? onElected(timeline, event, leaderLoss, { id, term, summary }));
   if (electedAt && !transfer) line.electionTime = line.text === summary ? 'alone' : 'included';
   timeline.leaderLoss = undefined;
   timeline.absent.delete(id);
@@ -229,27 +237,14 @@ function onElected(
   timeline: Timeline,
   event: Report,
   leaderLoss: Line,
-  { id, summary }: { id: string; summary: string },
+  { id, term, summary }: { id: string; term: number; summary: string },
 ): Line {
   const before = timeline.leader?.id;
   const stepDown = leaderLoss.events.find(({ type }) => type === 'step-down');
-  // Measure the outage from the last heartbeat that any node received. Ignore stale heartbeats received after the
-  // leader stepped down.
-  const losses = leaderLoss.events.filter(
-    (one) =>
-      one.type === 'leader' &&
-      !timeline.unreliable.has(one) &&
-      lastContactMs(one) <= (stepDown ?? one).timeMs,
-  );
-  const ms = event.timeMs - Math.max(...losses.map(lastContactMs));
-  // Nodes of 0.2 and earlier omit `silent_ms`, the time since the last heartbeat. Without it, the outage is measured
-  // from when a node detected the leader's loss, up to one election timeout late, so the duration is a lower bound.
-  const isExact = losses.every((one) => 'silent_ms' in one);
-  const isKnown =
-    event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.reconnectMs);
-  const text = isKnown
-    ? `${summary}, after ${isExact ? '' : 'over '}${formatSpan(ms)} without a leader`
-    : summary;
+  const { fromMs, toMs } =
+    timeline.failovers.find((one) => one.term === term && one.onset === 'exact') ?? {};
+  const text =
+    fromMs && toMs ? `${summary}, after ${formatSpan(toMs - fromMs)} without a leader` : summary;
 
   if (event.timeMs - leaderLoss.timeMs > limits.stepMs) {
     // After a long outage, give the election a separate entry, so that the newest-first timeline shows it above the
@@ -434,24 +429,29 @@ function alarmChanged(timeline: Timeline, event: Extract<Report, { kind: string 
   return rewrite(line, kind === 'behind' ? `${who} temporarily fell behind` : ended, 'normal');
 }
 
-/** Collapses repeated events into one entry with a count and the latest event's time and text. */
+/**
+ * Collapses repeated events into one entry with a count and the latest event's text. The entry moves up to the latest
+ * event's time, unless it is routine and would bury more important ones.
+ */
 function mergeRepeat(timeline: Timeline, event: Report): Line {
-  const { type, code, seenBy } = event;
-  const isPerNode = ['slow', 'alarm', 'restore', 'reload', 'snapshot'].includes(type);
+  const { type, code } = event;
+  const isPerNode =
+    code !== 'stalled' && ['slow', 'alarm', 'restore', 'reload', 'snapshot'].includes(type);
   const text = isPerNode ? `${reporters([event])}: ${formatEvent(event)}` : formatEvent(event);
   let [topic, noun] = [text, ''];
   if ('user' in event && event.user) [topic, noun] = [event.user, 'denials'];
-  if (type === 'slow') [topic, noun] = [`${seenBy[0]}`, 'slow writes'];
+  if (type === 'slow' && isRoutine(event)) [topic, noun] = ['', 'slow writes'];
   if (type === 'snapshot') [topic, noun] = ['', 'snapshots'];
   if (code === 'backup-saved') [topic, noun] = ['', 'backups'];
   const key = `repeat ${type} ${topic}`;
   const line = recent(timeline, event, key, limits.repeatMs);
   if (line === undefined)
     return addEntry(timeline, event, { text, tone: eventTone(event), topic: key });
-  line.timeMs = event.timeMs;
+  if (!isRoutine(event)) line.timeMs = event.timeMs;
+  const last = isRoutine(event) ? `last at ${formatTimeOfDay(event.timeMs)}` : 'last';
   return rewrite(
     line,
-    `${line.events.length + 1} ${noun ? `${noun}, last` : 'times'}: ${text}`,
+    `${line.events.length + 1} ${noun ? `${noun}, ${last}` : 'times'}: ${text}`,
     line.tone,
   );
 }

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
-import { barChart, downsample, sparkline } from './charts.ts';
+import { barChart, downsample, sparkline, timeAxis } from './charts.ts';
 
 it.each([
   [[0, 1, 4, 8], 4, 'unicode', '▁▂▅█'],
@@ -33,4 +34,10 @@ it('draws bars of several lines, in which 0 differs from a second without data',
 it('keeps the peak or the mean of the seconds in a column', () => {
   expect(downsample([1, 99, undefined, 4], 2, 'peak')).toEqual([99, 4]);
   expect(downsample([1, 99, undefined, 4], 2, 'mean')).toEqual([50, 4]);
+});
+
+it('labels the time axis, and marks elections in their columns', () => {
+  const endSecond = new Date(2026, 0, 1, 14, 0, 40).getTime() / 1000;
+  const period = { endSecond, seconds: 41, electionSeconds: [endSecond - 99, endSecond - 22] };
+  expect(textOf(timeAxis(period, 41, 'ascii'))).toBe('|14:00:00---------^-----------|14:00:30--');
 });

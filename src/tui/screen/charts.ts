@@ -1,8 +1,13 @@
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 
 const limits = {
   /** Minimum chart scale, so that a single request on an idle cluster does not look like a spike. */
   scaleMin: 8,
+  /** The time axis uses the shortest of these intervals, in seconds, that leaves `tickCells` for each label. */
+  tickSeconds: [15, 30, 60, 120, 300, 600, 900],
+  tickCells: 14,
 } as const;
 
 /** One value per second or cell, oldest first. Undefined marks missing data. */
@@ -51,4 +56,38 @@ export function barChart(
       .padStart(width);
   });
   return { lines, largest };
+}
+
+/** The time span of a chart, in Unix seconds. */
+export interface Period {
+  readonly endSecond: number;
+  readonly seconds: number;
+  readonly electionSeconds: readonly number[];
+}
+
+export const electionMarks = { unicode: '▲', ascii: '^' } as const;
+
+/** Draws the time axis for a series that `downsample` has fitted to `width` cells, with a mark for each election. */
+export function timeAxis(
+  { endSecond, seconds, electionSeconds }: Period,
+  width: number,
+  charset: Charset,
+): Line {
+  const each = Math.ceil(seconds / width);
+  const cellOf = (second: number): number => width - 1 - Math.floor((endSecond - second) / each);
+  const [rule, tick] = charset === 'ascii' ? '-|' : '─┴';
+  const cells = Array.from({ length: width }, () => rule);
+  const marks = electionSeconds.map(cellOf).filter((cell) => cell >= 0 && cell < width);
+  const step = limits.tickSeconds.find((one) => one >= each * limits.tickCells) ?? seconds;
+  for (let second = endSecond - (endSecond % step); cellOf(second) >= 0; second -= step) {
+    const label = `${tick}${formatTimeOfDay(second * 1000).slice(0, step < 60 ? 8 : 5)}`;
+    const from = cellOf(second);
+    const isFree = !marks.some((cell) => cell >= from && cell < from + label.length);
+    if (isFree && from + label.length <= width) cells.splice(from, label.length, ...label);
+  }
+  for (const cell of marks) cells[cell] = electionMarks[charset];
+  return cells
+    .join('')
+    .split(/([▲^]+)/)
+    .flatMap((text, at) => plain(text, at % 2 ? 'leader' : 'dim'));
 }

@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { Box, renderToString } from 'ink';
 import { type ReactNode, useMemo } from 'react';
 import { plain } from '../../terminal/styled-text.ts';
+import { isRoutine } from '../lists/events.ts';
 import { hasConsoleFocus, shownTimeline } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { oneLine } from '../state/status-text.ts';
@@ -122,13 +123,14 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
 }
 
 /**
- * Renders the nodes pane's footer: the connection error, or the latest event if the events pane is hidden or narrow.
+ * Renders the nodes pane's footer: the connection error, or the latest event if the events pane is hidden.
  */
 function nodesFooter(state: DashboardState, width: number): ReactNode {
-  const { connection, cluster, ui } = state;
+  const { connection, cluster } = state;
   if (connection.type === 'stale' && cluster.latest !== undefined)
     return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
-  const { nodes, strip } = computeBands(state);
-  const hasTimeline = nodes > 0 && (strip === 0 || ui.size.columns < 160);
-  return hasTimeline && <LastEvent last={shownTimeline(state)[0]} width={width} />;
+  const isListed = paneBands(state).some((band) => band.some(({ kind }) => kind === 'events'));
+  if (isListed || computeBands(state).nodes === 0) return undefined;
+  const last = shownTimeline(state).find(({ events: [newest] }) => !(newest && isRoutine(newest)));
+  return <LastEvent last={last} width={width} />;
 }

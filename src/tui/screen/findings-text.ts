@@ -40,21 +40,26 @@ export function findingsPaneText(
   const more = hidden > 0 ? `${hidden} more` : 'more';
   return {
     title: 'Findings',
-    remarks: [`unhealthy for ${unhealthyText(state)}`],
+    remarks: [durationText(state)],
     lines: (fitting.length > 0 ? fitting : blocks).flat().slice(0, height),
     tag: fitting.length < blocks.length ? `${more}: run doctor in the console` : undefined,
   };
 }
 
-/** Formats the problem's duration, which is a lower bound unless the dashboard saw it begin. */
-function unhealthyText(state: DashboardState): string {
+/** Formats how long the worst problem has lasted, which is a lower bound unless the dashboard saw it begin. */
+function durationText(state: DashboardState): string {
   const atMs = shownAtMs(state);
+  const { code, severity, subjects } = shownCluster(state)?.findings.find(isProblem) ?? {};
   const past = state.recordings.filter((one) => one.atMs <= atMs);
-  const healthy = past.findLastIndex(({ alarms }) => alarms.length === 0);
-  const first = past[healthy + 1];
-  const silentSince = (first?.nodes ?? []).flatMap(({ condition }) =>
-    condition.type === 'lost' ? (condition.heardAtMs ?? []) : [],
+  const before = past.findLastIndex(
+    ({ findings }) =>
+      !findings.some((one) => one.code === code && `${one.subjects}` === `${subjects}`),
   );
-  const sinceMs = Math.min(first?.atMs ?? atMs, ...silentSince);
-  return `${healthy < 0 ? 'at least ' : ''}${formatAge(atMs - sinceMs)}`;
+  const first = past[before + 1];
+  // A node or leader fails some time before that is detected.
+  const { condition } = first?.nodes.find(({ id }) => subjects?.includes(id)) ?? {};
+  const nodeAtMs = condition?.type === 'lost' ? condition.heardAtMs : undefined;
+  const sinceMs =
+    (code === 'no-leader' ? first?.leaderContactAtMs : nodeAtMs) ?? first?.atMs ?? atMs;
+  return `${severity} for ${before < 0 ? 'at least ' : ''}${formatAge(atMs - sinceMs)}`;
 }

@@ -8,6 +8,7 @@ import { readOnlyReason, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../state/status-text.ts';
 import { sparkline } from './charts.ts';
+import { computeBands } from './layout.ts';
 import { Row } from './row.tsx';
 import { useStyle } from './theme.ts';
 
@@ -41,19 +42,23 @@ export function headerProps(state: DashboardState): HeaderProps {
   const width = ui.size.columns - mode.length - 2;
   const isLive = state.connection.type === 'live';
   const load = loadSummary(state, undefined, limits.loadSeconds);
+  const hasFindings = computeBands(state).findings > 0;
   const segments = [
     ...(ui.size.columns >= 100 ? [segment('mokv', 'strong', 0)] : []),
     segment(clusterLabel(state), setup.isProduction ? 'bad' : 'strong', 0),
-    ...stateSegments(state, 'brief'),
+    ...stateSegments(state, 'brief').filter(({ text }) => !(hasFindings && text.startsWith('!'))),
     ...(load === undefined || !isLive
       ? []
       : [
           segment(loadText(load), 'normal', 3.5),
+          ...(load.failures.perSecond > 0
+            ? [segment(`${formatRate(load.failures.perSecond)} failed/s`, 'bad', 6.5)]
+            : []),
           segment(sparkline(load.counts, setup.charset), 'normal', 3.2),
         ]),
     segment(`every ${ui.intervalMs / 1000}s`, 'dim', 2),
   ];
-  const alarms = shownCluster(state)?.alarms.length ?? 0;
+  const alarms = hasFindings ? 0 : (shownCluster(state)?.alarms.length ?? 0);
   // If the alarm text does not fit, show an alarm count instead.
   if (
     isLive &&

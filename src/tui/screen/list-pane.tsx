@@ -27,7 +27,7 @@ export function ListPane({ table, notes, place, foot, ...frame }: ListPaneProps)
   );
 }
 
-/** The latest timeline entry, shown when the screen is too small for a full-width events pane. */
+/** The latest timeline entry, shown when the screen is too small for the events pane. */
 export function LastEvent({
   last,
   width,

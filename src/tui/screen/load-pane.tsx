@@ -13,10 +13,10 @@ import {
   loadSummary,
   type Throughput,
 } from '../state/load-summary.ts';
-import { hasViewFocus } from '../state/selectors.ts';
+import { hasViewFocus, shownEvents } from '../state/selectors.ts';
 import { type DashboardState, viewTitle } from '../state/state.ts';
 import { paneStatus } from '../state/status-text.ts';
-import { barChart, downsample, type Series, sparkline } from './charts.ts';
+import { barChart, downsample, electionMarks, type Series, sparkline, timeAxis } from './charts.ts';
 import { type Area, contentArea } from './layout.ts';
 import { type FrameProps, Pane, TextPane } from './pane.tsx';
 import { Row } from './row.tsx';
@@ -29,6 +29,8 @@ interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'
   readonly summary: LoadSummary | undefined;
   /** The table of statistics per operation kind. Undefined in the compact pane. */
   readonly kinds: List | undefined;
+  /** The times of leader elections, in Unix seconds. */
+  readonly electionSeconds: readonly number[];
   /** The name of the node whose load is shown, or "all nodes". */
   readonly scope: string;
   /** The error to show when there is no summary. */
@@ -62,6 +64,10 @@ export function loadPaneProps(
       summary && size === 'full'
         ? plainList(state, summary.kinds, kindColumns(state.setup.charset, width))
         : undefined,
+    // Only the winner reports a cause. Other nodes may learn the result much later.
+    electionSeconds: shownEvents(state)
+      .filter(({ type, cause }) => type === 'leader' && cause)
+      .map(({ timeMs }) => Math.floor(timeMs / 1000)),
     scope: loadNodeId ?? 'all nodes',
     failure: failure ?? paneStatus(state, 'cluster').failure,
   };
@@ -69,17 +75,22 @@ export function loadPaneProps(
 
 /** Shows rates and latencies per operation kind, with charts in the remaining space. */
 export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPaneProps): ReactNode {
+  const { charset } = use(ThemeContext);
   const frame = { ...rest, title: viewTitle('load') };
   const { width, height } = contentArea(frame.area);
   if (summary === undefined)
     return <TextPane {...frame} lines={[plain(failure ?? 'loading', failure ? 'bad' : 'dim')]} />;
   const available = kinds ? Math.max(height - kinds.total - 1, 0) : height;
-  const charts = buildCharts(summary).slice(0, kinds ? Math.floor(available / 2) : 2);
-  const { p50Us, p99Us, errorShare } = summary.all;
+  const charts = buildCharts(summary, available, kinds !== undefined);
+  const { p50Us, p99Us, recentErrorShare } = summary.all;
   const seconds = summary.counts.length;
+  const period = { endSecond: summary.endSecond, seconds, electionSeconds: rest.electionSeconds };
+  const axis =
+    available > charts.length ? timeAxis(period, width - 2 * limits.labelCells, charset) : [];
   const foot = [
     ...plain(` p50 ${formatLatency(p50Us)}  p99 ${formatLatency(p99Us)} `, 'dim'),
-    ...plain(` errors ${formatShare(errorShare)} `, errorShare > 0 ? 'bad' : 'dim'),
+    ...plain(` errors ${formatShare(recentErrorShare)} `, recentErrorShare > 0 ? 'bad' : 'dim'),
+    ...plain(axis.length > 1 ? ` ${electionMarks[charset]} election ` : '', 'leader'),
     ...plain(kinds ? ` max event loop delay ${formatLatency(summary.loopDelayUs)} ` : '', 'dim'),
   ];
   const remarks = [scope, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
@@ -88,7 +99,10 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
       {kinds && (
         <Table list={kinds} from={0} width={width} height={height} cursor="none" hasHeader />
       )}
-      <Charts charts={charts} width={width} height={available} />
+      <Charts charts={charts} width={width} height={available - Math.sign(axis.length)} />
+      {axis.length > 0 && (
+        <Row line={[...plain(' '.repeat(limits.labelCells)), ...axis]} width={width} />
+      )}
     </Pane>
   );
 }
@@ -110,8 +124,8 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
     timeColumn('P99', 5, 'p99Us'),
     timeColumn('MAX', 2, 'maxUs'),
     {
-      ...numberColumn('ERRORS', 4, ({ errorShare }) => errorShare, formatShare),
-      tone: ({ errorShare }) => (errorShare > 0 ? 'bad' : 'normal'),
+      ...numberColumn('ERRORS', 4, (row) => row.recentErrorShare, formatShare),
+      tone: (row) => (row.recentErrorShare > 0 ? 'bad' : 'normal'),
     },
     textColumn('', 1, ({ counts }) => sparkline(downsample(counts, cells, 'mean'), charset), {
       tone: () => 'name',
@@ -121,6 +135,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
 
 interface Chart {
   readonly name: string;
+  readonly tone: Tone;
   readonly values: Series;
   readonly now: number;
   /** How to combine several seconds into one column. Latency uses the peak, because a mean would hide spikes. */
@@ -128,19 +143,33 @@ interface Chart {
   readonly format: (value: number) => string;
 }
 
-const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
-
-/** Builds the charts for keys written, read requests, and overall p99 latency. */
-function buildCharts({ keysWritten, reads, p99sUs, all }: LoadSummary): readonly Chart[] {
-  return [
-    rateChart('write/s', keysWritten),
-    rateChart('read/s', reads),
-    { name: 'p99', values: p99sUs, now: all.p99Us, format: formatLatency, keep: 'peak' },
-  ];
+/** Builds the charts that fit in `lines`. Failures have a chart of their own, so they are recognizable without color. */
+function buildCharts(
+  { keysWritten, reads, failures, p99sUs, all }: LoadSummary,
+  lines: number,
+  isFull: boolean,
+): readonly Chart[] {
+  // Draw nothing in seconds without failures, so that red always means trouble.
+  const failed = { ...failures, counts: failures.counts.map((count) => count || undefined) };
+  const alerts = failed.counts.some(Boolean) ? [rateChart('fail/s', 'bad', failed)] : [];
+  const successes = [rateChart('write/s', 'name', keysWritten), rateChart('read/s', 'name', reads)];
+  const rates = [...successes.slice(0, Math.max(lines - alerts.length, 0)), ...alerts].slice(
+    0,
+    lines,
+  );
+  const p99: Chart = {
+    name: 'p99',
+    tone: 'normal',
+    values: p99sUs,
+    now: all.p99Us,
+    format: formatLatency,
+    keep: 'peak',
+  };
+  return isFull && lines > 2 * (rates.length + 1) ? [...rates, p99] : rates;
 }
 
-function rateChart(name: string, { counts, perSecond }: Throughput): Chart {
-  return { name, values: counts, now: perSecond, format: formatCount, keep: 'mean' };
+function rateChart(name: string, tone: Tone, { counts, perSecond }: Throughput): Chart {
+  return { name, tone, values: counts, now: perSecond, format: formatCount, keep: 'mean' };
 }
 
 /** Draws each chart with its name and scale on the left and the current value on the right. */
@@ -152,7 +181,7 @@ function Charts({
   const { charset } = use(ThemeContext);
   const styleOf = useStyle();
   const bars = { width: width - 2 * limits.labelCells, height: Math.floor(height / charts.length) };
-  return charts.map(({ name, values, now, format, keep }, at) => {
+  return charts.map(({ name, tone, values, now, format, keep }, at) => {
     const { lines, largest } = barChart(downsample(values, bars.width, keep), bars, charset);
     return (
       <Box
@@ -164,7 +193,7 @@ function Charts({
           <Text>{name}</Text>
           {bars.height > 1 && <Text {...styleOf('dim')}>0-{format(largest)}</Text>}
         </Box>
-        <Text {...styleOf(chartTones[at] ?? 'normal')}>{lines.join('\n')}</Text>
+        <Text {...styleOf(tone)}>{lines.join('\n')}</Text>
         <Text {...styleOf('strong')}>{format(now).padStart(limits.labelCells)}</Text>
       </Box>
     );

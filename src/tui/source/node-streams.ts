@@ -19,7 +19,7 @@ const limits = {
   /** How much load history a node retains. */
   historySeconds: 900,
   /** Maximum number of past events to request from each node. */
-  pastEvents: 200,
+  pastEvents: 1000,
 } as const;
 
 /** Streams one node's load and events, resuming where it left off after a failure. */

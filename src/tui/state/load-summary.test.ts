@@ -40,16 +40,18 @@ describe('loadSummary', () => {
     });
     expect(loadSummary(state, undefined, 4)).toEqual({
       endSecond: 998,
-      counts: [undefined, 30, undefined, 40],
+      counts: [undefined, 27, undefined, 40],
+      failures: { counts: [undefined, 3, undefined, 0], perSecond: 1.5 },
       kinds: [
         {
           kind: 'set',
-          counts: [undefined, 30, undefined, 40],
-          perSecond: 35,
+          counts: [undefined, 27, undefined, 40],
+          perSecond: 33.5,
           p50Us: (100 * 40 + 500 * 30) / 70,
           p99Us: 900,
           maxUs: 9000,
           errorShare: 3 / 70,
+          recentErrorShare: 3 / 70,
         },
         {
           kind: 'get',
@@ -59,11 +61,12 @@ describe('loadSummary', () => {
           p99Us: 0,
           maxUs: 0,
           errorShare: 0,
+          recentErrorShare: 0,
         },
       ],
-      all: expect.objectContaining({ perSecond: 35 }),
-      writes: expect.objectContaining({ perSecond: 35, p99Us: 900 }),
-      keysWritten: { counts: [undefined, 30, undefined, 40], perSecond: 35 },
+      all: expect.objectContaining({ perSecond: 33.5 }),
+      writes: expect.objectContaining({ perSecond: 33.5, p99Us: 900 }),
+      keysWritten: { counts: [undefined, 27, undefined, 40], perSecond: 33.5 },
       reads: { counts: [undefined, 0, undefined, 0], perSecond: 0 },
       p99sUs: [undefined, 200, undefined, 900],
       loopDelayUs: 8,
@@ -76,6 +79,18 @@ describe('loadSummary', () => {
       loadSummary(stateWith({ n1: [one] }), undefined, 1)?.keysWritten;
     expect(writtenOf({ ...transactions, keysWritten: 3084 })?.counts).toEqual([3084]);
     expect(writtenOf(transactions)?.counts).toEqual([4]);
+  });
+
+  it('counts rejected retries as failures, and only while they last', () => {
+    const rejected = bucket(990, sets(372, { kind: 'get', errors: 372 }));
+    const during = loadSummary(stateWith({ n1: [rejected] }), undefined, 60);
+    expect(during).toMatchObject({
+      reads: { perSecond: 0 },
+      failures: { perSecond: 372 },
+      all: { perSecond: 0, recentErrorShare: 1 },
+    });
+    const after = loadSummary(stateWith({ n1: [rejected, bucket(999, sets(372))] }), undefined, 60);
+    expect(after?.all).toMatchObject({ errorShare: 0.5, recentErrorShare: 0 });
   });
 
   it('covers only the given node', () => {

@@ -29,6 +29,8 @@ export interface LoadSummary {
   readonly keysWritten: Throughput;
   /** Get and range operations. */
   readonly reads: Throughput;
+  /** Operations that failed with a cluster error. No other rate or count includes them. */
+  readonly failures: Throughput;
   /** Operations per second, oldest first. Undefined for seconds without data. */
   readonly counts: readonly (number | undefined)[];
   /** The highest p99 latency in each second, in microseconds, oldest first. Undefined for seconds without data. */
@@ -59,6 +61,7 @@ export interface Rates {
   readonly maxUs: number;
   /** The fraction of requests that failed, from 0 to 1. */
   readonly errorShare: number;
+  readonly recentErrorShare: number;
 }
 
 /**
@@ -96,6 +99,9 @@ export function loadSummary(
     writes: ratesOf(bySecond, writeKinds),
     keysWritten: throughputOf(bySecond, (one) => one.keysWritten ?? countOf(one, writeKinds)),
     reads: throughputOf(bySecond, (one) => countOf(one, ['get', 'range'])),
+    failures: throughputOf(bySecond, (one) =>
+      sum(operationsOf([one], requestKinds), ({ errors }) => errors),
+    ),
     p99sUs: bySecond.map((buckets) =>
       buckets.length === 0
         ? undefined
@@ -141,7 +147,7 @@ function operationsOf(
 }
 
 function countOf(bucket: LoadBucket, kinds: readonly OperationKind[]): number {
-  return sum(operationsOf([bucket], kinds), ({ count }) => count);
+  return sum(operationsOf([bucket], kinds), ({ count, errors }) => count - errors);
 }
 
 function throughputOf(
@@ -168,13 +174,14 @@ function ratesOf(
     p50Us: count === 0 ? 0 : sum(recent, (one) => one.p50Us * one.count) / count,
     p99Us: Math.max(0, ...recent.map(({ p99Us }) => p99Us)),
     maxUs: Math.max(0, ...all.map(({ maxUs }) => maxUs)),
-    errorShare:
-      sum(all, ({ errors }) => errors) /
-      Math.max(
-        sum(all, (one) => one.count),
-        1,
-      ),
+    errorShare: errorShareOf(all),
+    recentErrorShare: errorShareOf(recent),
   };
+}
+
+function errorShareOf(loads: readonly OperationLoad[]): number {
+  const total = sum(loads, ({ count }) => count);
+  return sum(loads, ({ errors }) => errors) / Math.max(total, 1);
 }
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {

@@ -38,6 +38,15 @@ describe('mergeEvents', () => {
     expect(mergeEvents([event], [event])).toEqual([event]);
   });
 
+  it('drops slow-write notices before a failover', () => {
+    const slow = Array.from({ length: 1500 }, (_, at) => ({
+      ...told('n1', at + 1, `${at} ms`),
+      type: 'slow',
+    }));
+    const merged = mergeEvents([told('n1', 0, 'n1 leads')], slow);
+    expect([merged.length, merged[0]?.text]).toEqual([1000, 'n1 leads']);
+  });
+
   it('remembers the newest 1,000', () => {
     const events = Array.from({ length: 1500 }, (_, at) => told('n1', at, `event ${at}`));
     const merged = mergeEvents(events.slice(0, 800), events.slice(800));

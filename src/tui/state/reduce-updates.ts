@@ -1,4 +1,4 @@
-import type { EventRow } from '../lists/events.ts';
+import { type EventRow, isRoutine } from '../lists/events.ts';
 import { coversKey, delimiters, foldersOf, type KeyEntry, type KeysPage } from '../lists/keys.ts';
 import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
@@ -16,6 +16,7 @@ const limits = {
   recordingGapMs: 900,
   bucketsMax: 900,
   eventsMax: 1000,
+  disconnectionsMax: 100,
   /** Maximum gap between different nodes' reports of the same event. */
   mergeWindowMs: 10_000,
 } as const;
@@ -55,7 +56,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     case 'failure':
       return { ...state, [update.part]: { ...state[update.part], failure: update.failure } };
     case 'connected':
-      return state.connection.type === 'live' ? state : { ...state, connection: { type: 'live' } };
+      return state.connection.type === 'live' ? state : toConnected(state);
     case 'disconnected':
       return { ...state, connection: toStaleConnection(state, update) };
     default:
@@ -199,6 +200,16 @@ function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean
   return JSON.stringify(shown) !== JSON.stringify(query);
 }
 
+function toConnected(state: DashboardState): DashboardState {
+  const { connection, cluster, nowMs } = state;
+  const ended =
+    connection.type === 'stale' && cluster.latest
+      ? [{ fromMs: connection.sinceMs, toMs: nowMs }]
+      : [];
+  const disconnections = [...state.disconnections, ...ended].slice(-limits.disconnectionsMax);
+  return { ...state, connection: { type: 'live' }, disconnections };
+}
+
 function toStaleConnection(
   { connection, cluster, nowMs }: DashboardState,
   disconnection: Disconnection,
@@ -233,7 +244,10 @@ export function mergeEvents(
     latest.set(content, rows.length);
     rows.push(event);
   }
-  return rows.toSorted(byTime).slice(-limits.eventsMax);
+  // Drop routine notices first, so that a slow disk cannot push out failovers.
+  const notices = rows.sort(byTime).filter(isRoutine);
+  const dropped = new Set(notices.slice(0, Math.max(rows.length - limits.eventsMax, 0)));
+  return rows.filter((row) => !dropped.has(row)).slice(-limits.eventsMax);
 }
 
 function contentOf({ type, text }: EventRow): string {
@@ -267,8 +281,10 @@ function followsFailure(
 }
 
 function mergeEvent(first: EventRow, second: EventRow): EventRow {
+  if (first.id === second.id) return first;
   return {
     ...first,
+    merged: [...(first.merged ?? []), second],
     seenBy: [...new Set([...first.seenBy, ...second.seenBy])],
     cause: first.cause ?? second.cause,
   };

@@ -2,6 +2,7 @@ import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, parseSearch } from '../lists/keys.ts';
 import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
+import { outageEntries } from './outage-entries.ts';
 import type { DashboardState, OpenChange } from './state.ts';
 
 const limits = { rowsMin: 10, rowsMax: 200 } as const;
@@ -50,14 +51,20 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   return cluster === undefined ? 'no response from the cluster' : cluster.alarms[0];
 }
 
-const timelines = new WeakMap<object, readonly TimelineEntry[]>();
+const timelines = new WeakMap<object, ReturnType<typeof buildTimeline>>();
 
-/** Returns the timeline, newest entry first. Cached until the events or the displayed time change. */
+/** Returns the timeline, newest entry first. The events are replayed only when they or the displayed time change. */
 export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
   const source = state.ui.position.type === 'live' ? state.events : state.ui.position;
-  const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state));
+  const cluster = shownCluster(state);
+  const voters =
+    cluster?.nodes
+      .filter(({ raft }) => raft === 'leader' || raft === 'voter')
+      .map(({ id }) => id) ?? [];
+  const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state), voters);
   timelines.set(source, timeline);
-  return timeline;
+  const periods = outageEntries(state, timeline.outages, cluster, shownAtMs(state));
+  return [...periods, ...timeline.entries].sort((a, b) => b.timeMs - a.timeMs);
 }
 
 export const readOnlyMessage = 'read-only: restart mokv top without --read-only to make changes';

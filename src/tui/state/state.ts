@@ -15,6 +15,8 @@ export interface DashboardState extends Resources {
   readonly nowMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
+  /** The past periods in which no node responded, oldest first. */
+  readonly disconnections: readonly { readonly fromMs: number; readonly toMs: number }[];
   /**
    * The highest term, commit index and revision seen so far. Tracked separately, because a lagging node that comes back
    * during an outage may report lower values.
@@ -259,6 +261,7 @@ export function initialState({
     nowMs,
     setup,
     connection: { type: 'connecting', sinceMs: nowMs },
+    disconnections: [],
     newest: { clusterId: '', term: 0, commitIndex: 0, revision: 0 },
     cluster: emptyResource,
     recordings: [],

@@ -35,7 +35,11 @@ const columns: readonly StatColumn[] = [
   { name: 'GET/s', width: 6, text: (state) => rateText(state, 'get') },
   { name: 'OPS/s', width: 6, text: (state) => cell(loadOf(state)?.all.perSecond, formatCount) },
   { name: 'P99', width: 6, text: (state) => cell(loadOf(state)?.all.p99Us, formatMicros) },
-  { name: 'ERRORS', width: 6, text: (state) => cell(loadOf(state)?.all.errorShare, formatShare) },
+  {
+    name: 'ERRORS',
+    width: 6,
+    text: (state) => cell(loadOf(state)?.all.recentErrorShare, formatShare),
+  },
 ];
 
 export function statHeader(): string {

@@ -3,7 +3,7 @@ import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 /** The schema of `snapshotRecord` in tui/text/page.ts. */
 export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: SchemaParts) {
   const rates = {
-    per_second: z.number().describe('rate over the last 5 seconds'),
+    per_second: z.number().describe('rate of successes over the last 5 seconds'),
     p50_us: z.number(),
     p99_us: z.number(),
     max_us: z.number().describe('maximum latency over the last minute'),

@@ -259,7 +259,9 @@ function statusResponse(
 }
 
 function countOperations(buckets: readonly StatisticsBucket[]): number {
-  const counts = buckets.flatMap(({ operations }) => operations.map(({ count }) => count));
+  const counts = buckets.flatMap(({ operations }) =>
+    operations.map(({ count, errors }) => count - errors),
+  );
   return counts.reduce((sum, count) => sum + count, 0);
 }
 

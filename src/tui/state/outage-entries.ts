@@ -1,0 +1,77 @@
+import { formatTimeOfDay } from '../../shared/text/quantity.ts';
+import { formatSpan } from '../lists/events.ts';
+import type { Outage } from '../lists/outages.ts';
+import type { TimelineEntry } from '../lists/timeline.ts';
+import type { ClusterState } from './model.ts';
+import type { DashboardState } from './state.ts';
+
+const limits = {
+  /** A leader keeps its role for up to this many election timeouts after it has lost its quorum. */
+  stepDownTimeouts: 2,
+} as const;
+
+/**
+ * Returns the timeline entries for outages, and for the dashboard's own disconnections, which prove no outage. An entry
+ * has the time at which the period ended, or the displayed time while it lasts.
+ */
+export function outageEntries(
+  state: DashboardState,
+  outages: readonly Outage[],
+  cluster: ClusterState | undefined,
+  atMs: number,
+): readonly TimelineEntry[] {
+  const { connection, disconnections, recordings } = state;
+  const isLeaderless = cluster && cluster.leaderId === undefined && cluster.quorum.voters > 0;
+  const lost =
+    connection.type === 'stale' && cluster ? [{ fromMs: connection.sinceMs, toMs: atMs }] : [];
+  return [
+    ...outages
+      .filter(({ toMs }) => toMs !== undefined || isLeaderless)
+      .map((one) =>
+        outageEntry(
+          afterLastLeader(one, recordings, atMs),
+          cluster?.heard.statusAtMs ?? atMs,
+          atMs,
+        ),
+      ),
+    ...[...disconnections, ...lost]
+      .filter(({ fromMs, toMs }) => fromMs < toMs && toMs <= atMs)
+      .map(({ fromMs, toMs }) => ({
+        id: `disconnection ${fromMs}`,
+        timeMs: toMs,
+        text: `the dashboard could not reach any node for ${formatSpan(toMs - fromMs)}`,
+        tone: 'warning' as const,
+        events: [],
+      })),
+  ];
+}
+
+/** Shortens an outage that only a minority reported, if the dashboard itself saw a leader after it began. */
+function afterLastLeader(
+  outage: Outage,
+  recordings: readonly ClusterState[],
+  atMs: number,
+): Outage {
+  const { fromMs, toMs = atMs, minority } = outage;
+  const seen = recordings.findLast(({ heard: { leaderAtMs = 0 }, electionTimeoutMs }) => {
+    const marginMs = limits.stepDownTimeouts * electionTimeoutMs;
+    return fromMs + marginMs < leaderAtMs && leaderAtMs < toMs;
+  })?.heard.leaderAtMs;
+  return seen && minority.length > 0 ? { ...outage, fromMs: seen, minority: [] } : outage;
+}
+
+function outageEntry(
+  { fromMs, toMs, onset, minority }: Outage,
+  heardAtMs: number,
+  atMs: number,
+): TimelineEntry {
+  const span = `${onset === 'exact' && toMs ? '' : 'at least '}${formatSpan((toMs ?? heardAtMs) - fromMs)}`;
+  const seenBy = minority.length > 0 ? `, as seen by ${minority.toSorted().join(', ')}` : '';
+  return {
+    id: `outage ${fromMs}`,
+    timeMs: toMs ?? atMs,
+    text: `${toMs ? 'outage ended' : 'outage'}: no leader for ${span} from ${formatTimeOfDay(fromMs)}${seenBy}`,
+    tone: toMs ? 'warning' : 'bad',
+    events: [],
+  };
+}
