@@ -37,10 +37,10 @@ export interface ChangeRow {
 const dayMs = 86_400_000;
 
 const tones: Readonly<Record<ChangeRow['type'], Tone>> = {
-  created: 'good',
+  created: 'added',
   changed: 'normal',
-  deleted: 'bad',
-  expired: 'warning',
+  deleted: 'removed',
+  expired: 'removed',
 };
 
 export function changeId({ revision, key }: ChangeRow): string {

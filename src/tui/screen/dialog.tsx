@@ -96,7 +96,7 @@ function ConfirmDialog(
   return (
     <>
       {sentence(`${change.title}?`, 'strong')}
-      {sentence(`> ${change.command}`, 'name')}
+      {sentence(`> ${change.command}`, 'strong')}
       {change.previewCommand !== undefined &&
         preview === undefined &&
         sentence('checking the impact', 'dim')}

@@ -128,7 +128,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
       tone: (row) => (row.recentErrorShare > 0 ? 'bad' : 'normal'),
     },
     textColumn('', 1, ({ counts }) => sparkline(downsample(counts, cells, 'mean'), charset), {
-      tone: () => 'name',
+      tone: () => 'good',
     }),
   ];
 }
@@ -152,7 +152,7 @@ function buildCharts(
   // Draw nothing in seconds without failures, so that red always means trouble.
   const failed = { ...failures, counts: failures.counts.map((count) => count || undefined) };
   const alerts = failed.counts.some(Boolean) ? [rateChart('fail/s', 'bad', failed)] : [];
-  const successes = [rateChart('write/s', 'name', keysWritten), rateChart('read/s', 'name', reads)];
+  const successes = [rateChart('write/s', 'good', keysWritten), rateChart('read/s', 'good', reads)];
   const rates = [...successes.slice(0, Math.max(lines - alerts.length, 0)), ...alerts].slice(
     0,
     lines,
