@@ -180,6 +180,7 @@ export const clusterService = {
     mokv.v1.ClusterEvent,
   ),
   stats: serverStream('/mokv.v1.Cluster/Stats', mokv.v1.StatsRequest, mokv.v1.StatsBucket),
+  clients: serverStream('/mokv.v1.Cluster/Clients', mokv.v1.ClientsRequest, mokv.v1.ClientsReport),
   hash: method('/mokv.v1.Cluster/Hash', mokv.v1.HashRequest, mokv.v1.HashResponse),
   raftLog: method('/mokv.v1.Cluster/RaftLog', mokv.v1.RaftLogRequest, mokv.v1.RaftLogResponse),
   nodeInfo: method('/mokv.v1.Cluster/NodeInfo', mokv.v1.NodeInfoRequest, mokv.v1.NodeInfoResponse),

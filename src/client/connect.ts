@@ -101,6 +101,7 @@ const known: Readonly<
   clientId: isText,
   timeoutMs: isTime,
   failFast: isBoolean,
+  program: isText,
   monitoring: isBoolean,
   pipeline: isBoolean,
   onState: isFunction,

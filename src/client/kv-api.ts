@@ -397,6 +397,8 @@ export interface LeaseInfo {
   readonly remainingMs?: number | undefined;
   readonly keysCount: number;
   readonly keys: readonly string[];
+  /** The connection that last granted or renewed the lease. Only for admins, and only if the leader knows it. */
+  readonly holder?: { readonly address: string; readonly program: string } | undefined;
 }
 
 export interface GrantedLease {

@@ -3452,6 +3452,12 @@ export namespace mokv {
 
             /** Lease remainingMs */
             remainingMs?: (number|null);
+
+            /** Lease holderAddress */
+            holderAddress?: (string|null);
+
+            /** Lease holderProgram */
+            holderProgram?: (string|null);
         }
 
         /** Represents a Lease. */
@@ -3483,6 +3489,12 @@ export namespace mokv {
 
             /** Lease remainingMs. */
             public remainingMs?: (number|null);
+
+            /** Lease holderAddress. */
+            public holderAddress?: (string|null);
+
+            /** Lease holderProgram. */
+            public holderProgram?: (string|null);
 
             /**
              * Creates a new Lease instance using the specified properties.
@@ -6710,6 +6722,9 @@ export namespace mokv {
 
             /** OperationStats maxUs */
             maxUs?: (number|null);
+
+            /** OperationStats refused */
+            refused?: (number|null);
         }
 
         /** Represents an OperationStats. */
@@ -6739,6 +6754,9 @@ export namespace mokv {
             /** OperationStats maxUs. */
             public maxUs: number;
 
+            /** OperationStats refused. */
+            public refused?: (number|null);
+
             /**
              * Creates a new OperationStats instance using the specified properties.
              * @param [properties] Properties to set
@@ -6763,6 +6781,489 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OperationStats;
+        }
+
+        /** Properties of a ClientsRequest. */
+        interface IClientsRequest {
+        }
+
+        /** Represents a ClientsRequest. */
+        class ClientsRequest implements IClientsRequest {
+
+            /**
+             * Constructs a new ClientsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClientsRequest);
+
+            /**
+             * Creates a new ClientsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClientsRequest instance
+             */
+            public static create(properties?: mokv.v1.IClientsRequest): mokv.v1.ClientsRequest;
+
+            /**
+             * Encodes the specified ClientsRequest message. Does not implicitly {@link mokv.v1.ClientsRequest.verify|verify} messages.
+             * @param message ClientsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClientsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClientsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsRequest;
+        }
+
+        /** Properties of a ClientsReport. */
+        interface IClientsReport {
+
+            /** ClientsReport intervalMs */
+            intervalMs?: (number|null);
+
+            /** ClientsReport clients */
+            clients?: (mokv.v1.IClientReport[]|null);
+
+            /** ClientsReport costly */
+            costly?: (mokv.v1.ICostlyRequest[]|null);
+
+            /** ClientsReport unattributedLeases */
+            unattributedLeases?: (number|null);
+        }
+
+        /** Represents a ClientsReport. */
+        class ClientsReport implements IClientsReport {
+
+            /**
+             * Constructs a new ClientsReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClientsReport);
+
+            /** ClientsReport intervalMs. */
+            public intervalMs: number;
+
+            /** ClientsReport clients. */
+            public clients: mokv.v1.IClientReport[];
+
+            /** ClientsReport costly. */
+            public costly: mokv.v1.ICostlyRequest[];
+
+            /** ClientsReport unattributedLeases. */
+            public unattributedLeases: number;
+
+            /**
+             * Creates a new ClientsReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClientsReport instance
+             */
+            public static create(properties?: mokv.v1.IClientsReport): mokv.v1.ClientsReport;
+
+            /**
+             * Encodes the specified ClientsReport message. Does not implicitly {@link mokv.v1.ClientsReport.verify|verify} messages.
+             * @param message ClientsReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClientsReport, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientsReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClientsReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsReport;
+        }
+
+        /** Properties of a ClientIdentity. */
+        interface IClientIdentity {
+
+            /** ClientIdentity user */
+            user?: (string|null);
+
+            /** ClientIdentity host */
+            host?: (string|null);
+
+            /** ClientIdentity program */
+            program?: (string|null);
+        }
+
+        /** Represents a ClientIdentity. */
+        class ClientIdentity implements IClientIdentity {
+
+            /**
+             * Constructs a new ClientIdentity.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClientIdentity);
+
+            /** ClientIdentity user. */
+            public user: string;
+
+            /** ClientIdentity host. */
+            public host: string;
+
+            /** ClientIdentity program. */
+            public program: string;
+
+            /**
+             * Creates a new ClientIdentity instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClientIdentity instance
+             */
+            public static create(properties?: mokv.v1.IClientIdentity): mokv.v1.ClientIdentity;
+
+            /**
+             * Encodes the specified ClientIdentity message. Does not implicitly {@link mokv.v1.ClientIdentity.verify|verify} messages.
+             * @param message ClientIdentity message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClientIdentity, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientIdentity message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClientIdentity
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientIdentity;
+        }
+
+        /** Properties of a ClientReport. */
+        interface IClientReport {
+
+            /** ClientReport client */
+            client?: (mokv.v1.IClientIdentity|null);
+
+            /** ClientReport apis */
+            apis?: (string[]|null);
+
+            /** ClientReport requests */
+            requests?: (number|null);
+
+            /** ClientReport errors */
+            errors?: (number|null);
+
+            /** ClientReport latencies */
+            latencies?: ({ [k: string]: number }|null);
+
+            /** ClientReport receivedBytes */
+            receivedBytes?: (number|null);
+
+            /** ClientReport sentBytes */
+            sentBytes?: (number|null);
+
+            /** ClientReport connections */
+            connections?: (number|null);
+
+            /** ClientReport watches */
+            watches?: (number|null);
+
+            /** ClientReport leases */
+            leases?: (number|null);
+
+            /** ClientReport used */
+            used?: (mokv.v1.IKeyCount[]|null);
+
+            /** ClientReport watched */
+            watched?: (mokv.v1.IKeyCount[]|null);
+
+            /** ClientReport busiestAddress */
+            busiestAddress?: (string|null);
+
+            /** ClientReport busiestLoad */
+            busiestLoad?: (number|null);
+        }
+
+        /** Represents a ClientReport. */
+        class ClientReport implements IClientReport {
+
+            /**
+             * Constructs a new ClientReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IClientReport);
+
+            /** ClientReport client. */
+            public client?: (mokv.v1.IClientIdentity|null);
+
+            /** ClientReport apis. */
+            public apis: string[];
+
+            /** ClientReport requests. */
+            public requests: number;
+
+            /** ClientReport errors. */
+            public errors: number;
+
+            /** ClientReport latencies. */
+            public latencies: { [k: string]: number };
+
+            /** ClientReport receivedBytes. */
+            public receivedBytes: number;
+
+            /** ClientReport sentBytes. */
+            public sentBytes: number;
+
+            /** ClientReport connections. */
+            public connections: number;
+
+            /** ClientReport watches. */
+            public watches: number;
+
+            /** ClientReport leases. */
+            public leases: number;
+
+            /** ClientReport used. */
+            public used: mokv.v1.IKeyCount[];
+
+            /** ClientReport watched. */
+            public watched: mokv.v1.IKeyCount[];
+
+            /** ClientReport busiestAddress. */
+            public busiestAddress: string;
+
+            /** ClientReport busiestLoad. */
+            public busiestLoad: number;
+
+            /**
+             * Creates a new ClientReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClientReport instance
+             */
+            public static create(properties?: mokv.v1.IClientReport): mokv.v1.ClientReport;
+
+            /**
+             * Encodes the specified ClientReport message. Does not implicitly {@link mokv.v1.ClientReport.verify|verify} messages.
+             * @param message ClientReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IClientReport, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ClientReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientReport;
+        }
+
+        /** Properties of a KeyTarget. */
+        interface IKeyTarget {
+
+            /** KeyTarget operation */
+            operation?: (string|null);
+
+            /** KeyTarget kind */
+            kind?: (string|null);
+
+            /** KeyTarget start */
+            start?: (string|null);
+
+            /** KeyTarget end */
+            end?: (string|null);
+        }
+
+        /** Represents a KeyTarget. */
+        class KeyTarget implements IKeyTarget {
+
+            /**
+             * Constructs a new KeyTarget.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IKeyTarget);
+
+            /** KeyTarget operation. */
+            public operation: string;
+
+            /** KeyTarget kind. */
+            public kind: string;
+
+            /** KeyTarget start. */
+            public start: string;
+
+            /** KeyTarget end. */
+            public end: string;
+
+            /**
+             * Creates a new KeyTarget instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeyTarget instance
+             */
+            public static create(properties?: mokv.v1.IKeyTarget): mokv.v1.KeyTarget;
+
+            /**
+             * Encodes the specified KeyTarget message. Does not implicitly {@link mokv.v1.KeyTarget.verify|verify} messages.
+             * @param message KeyTarget message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IKeyTarget, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyTarget message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeyTarget
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyTarget;
+        }
+
+        /** Properties of a KeyCount. */
+        interface IKeyCount {
+
+            /** KeyCount target */
+            target?: (mokv.v1.IKeyTarget|null);
+
+            /** KeyCount count */
+            count?: (number|null);
+
+            /** KeyCount samples */
+            samples?: (number|null);
+        }
+
+        /** Represents a KeyCount. */
+        class KeyCount implements IKeyCount {
+
+            /**
+             * Constructs a new KeyCount.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IKeyCount);
+
+            /** KeyCount target. */
+            public target?: (mokv.v1.IKeyTarget|null);
+
+            /** KeyCount count. */
+            public count: number;
+
+            /** KeyCount samples. */
+            public samples: number;
+
+            /**
+             * Creates a new KeyCount instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeyCount instance
+             */
+            public static create(properties?: mokv.v1.IKeyCount): mokv.v1.KeyCount;
+
+            /**
+             * Encodes the specified KeyCount message. Does not implicitly {@link mokv.v1.KeyCount.verify|verify} messages.
+             * @param message KeyCount message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IKeyCount, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyCount message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeyCount
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyCount;
+        }
+
+        /** Properties of a CostlyRequest. */
+        interface ICostlyRequest {
+
+            /** CostlyRequest client */
+            client?: (mokv.v1.IClientIdentity|null);
+
+            /** CostlyRequest method */
+            method?: (string|null);
+
+            /** CostlyRequest target */
+            target?: (mokv.v1.IKeyTarget|null);
+
+            /** CostlyRequest count */
+            count?: (number|null);
+
+            /** CostlyRequest durationUs */
+            durationUs?: (number|null);
+
+            /** CostlyRequest bytes */
+            bytes?: (number|null);
+
+            /** CostlyRequest agoMs */
+            agoMs?: (number|null);
+        }
+
+        /** Represents a CostlyRequest. */
+        class CostlyRequest implements ICostlyRequest {
+
+            /**
+             * Constructs a new CostlyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ICostlyRequest);
+
+            /** CostlyRequest client. */
+            public client?: (mokv.v1.IClientIdentity|null);
+
+            /** CostlyRequest method. */
+            public method: string;
+
+            /** CostlyRequest target. */
+            public target?: (mokv.v1.IKeyTarget|null);
+
+            /** CostlyRequest count. */
+            public count: number;
+
+            /** CostlyRequest durationUs. */
+            public durationUs: number;
+
+            /** CostlyRequest bytes. */
+            public bytes: number;
+
+            /** CostlyRequest agoMs. */
+            public agoMs: number;
+
+            /**
+             * Creates a new CostlyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CostlyRequest instance
+             */
+            public static create(properties?: mokv.v1.ICostlyRequest): mokv.v1.CostlyRequest;
+
+            /**
+             * Encodes the specified CostlyRequest message. Does not implicitly {@link mokv.v1.CostlyRequest.verify|verify} messages.
+             * @param message CostlyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ICostlyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CostlyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns CostlyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CostlyRequest;
         }
 
         /** Properties of a HashRequest. */
@@ -16004,6 +16505,9 @@ export namespace mokv {
 
             /** ForwardedCall certificateValidTo */
             certificateValidTo?: (string|null);
+
+            /** ForwardedCall program */
+            program?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -16053,6 +16557,9 @@ export namespace mokv {
 
             /** ForwardedCall certificateValidTo. */
             public certificateValidTo: string;
+
+            /** ForwardedCall program. */
+            public program: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

@@ -9116,6 +9116,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [keysCount] Lease keysCount
              * @property {Array.<string>|null} [keys] Lease keys
              * @property {number|null} [remainingMs] Lease remainingMs
+             * @property {string|null} [holderAddress] Lease holderAddress
+             * @property {string|null} [holderProgram] Lease holderProgram
              */
 
             /**
@@ -9190,12 +9192,40 @@ export const mokv = $root.mokv = (() => {
              */
             Lease.prototype.remainingMs = null;
 
+            /**
+             * Lease holderAddress.
+             * @member {string|null|undefined} holderAddress
+             * @memberof mokv.v1.Lease
+             * @instance
+             */
+            Lease.prototype.holderAddress = null;
+
+            /**
+             * Lease holderProgram.
+             * @member {string|null|undefined} holderProgram
+             * @memberof mokv.v1.Lease
+             * @instance
+             */
+            Lease.prototype.holderProgram = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(Lease.prototype, "_remainingMs", {
                 get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(Lease.prototype, "_holderAddress", {
+                get: $util.oneOfGetter($oneOfFields = ["holderAddress"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(Lease.prototype, "_holderProgram", {
+                get: $util.oneOfGetter($oneOfFields = ["holderProgram"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9242,6 +9272,10 @@ export const mokv = $root.mokv = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.keys[i]);
                 if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.remainingMs);
+                if (message.holderAddress != null && Object.hasOwnProperty.call(message, "holderAddress"))
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.holderAddress);
+                if (message.holderProgram != null && Object.hasOwnProperty.call(message, "holderProgram"))
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.holderProgram);
                 return writer;
             };
 
@@ -9307,6 +9341,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 7: {
                             message.remainingMs = reader.uint64();
+                            break;
+                        }
+                    case 8: {
+                            message.holderAddress = reader.string();
+                            break;
+                        }
+                    case 9: {
+                            message.holderProgram = reader.string();
                             break;
                         }
                     default:
@@ -17846,6 +17888,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [p50Us] OperationStats p50Us
              * @property {number|null} [p99Us] OperationStats p99Us
              * @property {number|null} [maxUs] OperationStats maxUs
+             * @property {number|null} [refused] OperationStats refused
              */
 
             /**
@@ -17912,6 +17955,23 @@ export const mokv = $root.mokv = (() => {
             OperationStats.prototype.maxUs = 0;
 
             /**
+             * OperationStats refused.
+             * @member {number|null|undefined} refused
+             * @memberof mokv.v1.OperationStats
+             * @instance
+             */
+            OperationStats.prototype.refused = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(OperationStats.prototype, "_refused", {
+                get: $util.oneOfGetter($oneOfFields = ["refused"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new OperationStats instance using the specified properties.
              * @function create
              * @memberof mokv.v1.OperationStats
@@ -17951,6 +18011,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.p99Us);
                 if (message.maxUs != null && Object.hasOwnProperty.call(message, "maxUs"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.maxUs);
+                if (message.refused != null && Object.hasOwnProperty.call(message, "refused"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.refused);
                 return writer;
             };
 
@@ -18012,6 +18074,10 @@ export const mokv = $root.mokv = (() => {
                             message.maxUs = reader.uint64();
                             break;
                         }
+                    case 7: {
+                            message.refused = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -18026,6 +18092,1306 @@ export const mokv = $root.mokv = (() => {
             };
 
             return OperationStats;
+        })();
+
+        v1.ClientsRequest = (function() {
+
+            /**
+             * Properties of a ClientsRequest.
+             * @memberof mokv.v1
+             * @interface IClientsRequest
+             */
+
+            /**
+             * Constructs a new ClientsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClientsRequest.
+             * @implements IClientsRequest
+             * @constructor
+             * @param {mokv.v1.IClientsRequest=} [properties] Properties to set
+             */
+            function ClientsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new ClientsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClientsRequest
+             * @static
+             * @param {mokv.v1.IClientsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ClientsRequest} ClientsRequest instance
+             */
+            ClientsRequest.create = function create(properties) {
+                return new ClientsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ClientsRequest message. Does not implicitly {@link mokv.v1.ClientsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClientsRequest
+             * @static
+             * @param {mokv.v1.IClientsRequest} message ClientsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClientsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClientsRequest} ClientsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClientsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClientsRequest;
+        })();
+
+        v1.ClientsReport = (function() {
+
+            /**
+             * Properties of a ClientsReport.
+             * @memberof mokv.v1
+             * @interface IClientsReport
+             * @property {number|null} [intervalMs] ClientsReport intervalMs
+             * @property {Array.<mokv.v1.IClientReport>|null} [clients] ClientsReport clients
+             * @property {Array.<mokv.v1.ICostlyRequest>|null} [costly] ClientsReport costly
+             * @property {number|null} [unattributedLeases] ClientsReport unattributedLeases
+             */
+
+            /**
+             * Constructs a new ClientsReport.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClientsReport.
+             * @implements IClientsReport
+             * @constructor
+             * @param {mokv.v1.IClientsReport=} [properties] Properties to set
+             */
+            function ClientsReport(properties) {
+                this.clients = [];
+                this.costly = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ClientsReport intervalMs.
+             * @member {number} intervalMs
+             * @memberof mokv.v1.ClientsReport
+             * @instance
+             */
+            ClientsReport.prototype.intervalMs = 0;
+
+            /**
+             * ClientsReport clients.
+             * @member {Array.<mokv.v1.IClientReport>} clients
+             * @memberof mokv.v1.ClientsReport
+             * @instance
+             */
+            ClientsReport.prototype.clients = $util.emptyArray;
+
+            /**
+             * ClientsReport costly.
+             * @member {Array.<mokv.v1.ICostlyRequest>} costly
+             * @memberof mokv.v1.ClientsReport
+             * @instance
+             */
+            ClientsReport.prototype.costly = $util.emptyArray;
+
+            /**
+             * ClientsReport unattributedLeases.
+             * @member {number} unattributedLeases
+             * @memberof mokv.v1.ClientsReport
+             * @instance
+             */
+            ClientsReport.prototype.unattributedLeases = 0;
+
+            /**
+             * Creates a new ClientsReport instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClientsReport
+             * @static
+             * @param {mokv.v1.IClientsReport=} [properties] Properties to set
+             * @returns {mokv.v1.ClientsReport} ClientsReport instance
+             */
+            ClientsReport.create = function create(properties) {
+                return new ClientsReport(properties);
+            };
+
+            /**
+             * Encodes the specified ClientsReport message. Does not implicitly {@link mokv.v1.ClientsReport.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClientsReport
+             * @static
+             * @param {mokv.v1.IClientsReport} message ClientsReport message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientsReport.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.intervalMs != null && Object.hasOwnProperty.call(message, "intervalMs"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.intervalMs);
+                if (message.clients != null && message.clients.length)
+                    for (let i = 0; i < message.clients.length; ++i)
+                        $root.mokv.v1.ClientReport.encode(message.clients[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.costly != null && message.costly.length)
+                    for (let i = 0; i < message.costly.length; ++i)
+                        $root.mokv.v1.CostlyRequest.encode(message.costly[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.unattributedLeases != null && Object.hasOwnProperty.call(message, "unattributedLeases"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.unattributedLeases);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientsReport message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClientsReport
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClientsReport} ClientsReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientsReport.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClientsReport();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.intervalMs = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.clients && message.clients.length))
+                                message.clients = [];
+                            message.clients.push($root.mokv.v1.ClientReport.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.costly && message.costly.length))
+                                message.costly = [];
+                            message.costly.push($root.mokv.v1.CostlyRequest.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            message.unattributedLeases = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClientsReport;
+        })();
+
+        v1.ClientIdentity = (function() {
+
+            /**
+             * Properties of a ClientIdentity.
+             * @memberof mokv.v1
+             * @interface IClientIdentity
+             * @property {string|null} [user] ClientIdentity user
+             * @property {string|null} [host] ClientIdentity host
+             * @property {string|null} [program] ClientIdentity program
+             */
+
+            /**
+             * Constructs a new ClientIdentity.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClientIdentity.
+             * @implements IClientIdentity
+             * @constructor
+             * @param {mokv.v1.IClientIdentity=} [properties] Properties to set
+             */
+            function ClientIdentity(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ClientIdentity user.
+             * @member {string} user
+             * @memberof mokv.v1.ClientIdentity
+             * @instance
+             */
+            ClientIdentity.prototype.user = "";
+
+            /**
+             * ClientIdentity host.
+             * @member {string} host
+             * @memberof mokv.v1.ClientIdentity
+             * @instance
+             */
+            ClientIdentity.prototype.host = "";
+
+            /**
+             * ClientIdentity program.
+             * @member {string} program
+             * @memberof mokv.v1.ClientIdentity
+             * @instance
+             */
+            ClientIdentity.prototype.program = "";
+
+            /**
+             * Creates a new ClientIdentity instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClientIdentity
+             * @static
+             * @param {mokv.v1.IClientIdentity=} [properties] Properties to set
+             * @returns {mokv.v1.ClientIdentity} ClientIdentity instance
+             */
+            ClientIdentity.create = function create(properties) {
+                return new ClientIdentity(properties);
+            };
+
+            /**
+             * Encodes the specified ClientIdentity message. Does not implicitly {@link mokv.v1.ClientIdentity.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClientIdentity
+             * @static
+             * @param {mokv.v1.IClientIdentity} message ClientIdentity message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientIdentity.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+                if (message.host != null && Object.hasOwnProperty.call(message, "host"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.host);
+                if (message.program != null && Object.hasOwnProperty.call(message, "program"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.program);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientIdentity message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClientIdentity
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClientIdentity} ClientIdentity
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientIdentity.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClientIdentity();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.host = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.program = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClientIdentity;
+        })();
+
+        v1.ClientReport = (function() {
+
+            /**
+             * Properties of a ClientReport.
+             * @memberof mokv.v1
+             * @interface IClientReport
+             * @property {mokv.v1.IClientIdentity|null} [client] ClientReport client
+             * @property {Array.<string>|null} [apis] ClientReport apis
+             * @property {number|null} [requests] ClientReport requests
+             * @property {number|null} [errors] ClientReport errors
+             * @property {Object.<string,number>|null} [latencies] ClientReport latencies
+             * @property {number|null} [receivedBytes] ClientReport receivedBytes
+             * @property {number|null} [sentBytes] ClientReport sentBytes
+             * @property {number|null} [connections] ClientReport connections
+             * @property {number|null} [watches] ClientReport watches
+             * @property {number|null} [leases] ClientReport leases
+             * @property {Array.<mokv.v1.IKeyCount>|null} [used] ClientReport used
+             * @property {Array.<mokv.v1.IKeyCount>|null} [watched] ClientReport watched
+             * @property {string|null} [busiestAddress] ClientReport busiestAddress
+             * @property {number|null} [busiestLoad] ClientReport busiestLoad
+             */
+
+            /**
+             * Constructs a new ClientReport.
+             * @memberof mokv.v1
+             * @classdesc Represents a ClientReport.
+             * @implements IClientReport
+             * @constructor
+             * @param {mokv.v1.IClientReport=} [properties] Properties to set
+             */
+            function ClientReport(properties) {
+                this.apis = [];
+                this.latencies = {};
+                this.used = [];
+                this.watched = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ClientReport client.
+             * @member {mokv.v1.IClientIdentity|null|undefined} client
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.client = null;
+
+            /**
+             * ClientReport apis.
+             * @member {Array.<string>} apis
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.apis = $util.emptyArray;
+
+            /**
+             * ClientReport requests.
+             * @member {number} requests
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.requests = 0;
+
+            /**
+             * ClientReport errors.
+             * @member {number} errors
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.errors = 0;
+
+            /**
+             * ClientReport latencies.
+             * @member {Object.<string,number>} latencies
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.latencies = $util.emptyObject;
+
+            /**
+             * ClientReport receivedBytes.
+             * @member {number} receivedBytes
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.receivedBytes = 0;
+
+            /**
+             * ClientReport sentBytes.
+             * @member {number} sentBytes
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.sentBytes = 0;
+
+            /**
+             * ClientReport connections.
+             * @member {number} connections
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.connections = 0;
+
+            /**
+             * ClientReport watches.
+             * @member {number} watches
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.watches = 0;
+
+            /**
+             * ClientReport leases.
+             * @member {number} leases
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.leases = 0;
+
+            /**
+             * ClientReport used.
+             * @member {Array.<mokv.v1.IKeyCount>} used
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.used = $util.emptyArray;
+
+            /**
+             * ClientReport watched.
+             * @member {Array.<mokv.v1.IKeyCount>} watched
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.watched = $util.emptyArray;
+
+            /**
+             * ClientReport busiestAddress.
+             * @member {string} busiestAddress
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.busiestAddress = "";
+
+            /**
+             * ClientReport busiestLoad.
+             * @member {number} busiestLoad
+             * @memberof mokv.v1.ClientReport
+             * @instance
+             */
+            ClientReport.prototype.busiestLoad = 0;
+
+            /**
+             * Creates a new ClientReport instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ClientReport
+             * @static
+             * @param {mokv.v1.IClientReport=} [properties] Properties to set
+             * @returns {mokv.v1.ClientReport} ClientReport instance
+             */
+            ClientReport.create = function create(properties) {
+                return new ClientReport(properties);
+            };
+
+            /**
+             * Encodes the specified ClientReport message. Does not implicitly {@link mokv.v1.ClientReport.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ClientReport
+             * @static
+             * @param {mokv.v1.IClientReport} message ClientReport message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientReport.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.client != null && Object.hasOwnProperty.call(message, "client"))
+                    $root.mokv.v1.ClientIdentity.encode(message.client, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.apis != null && message.apis.length)
+                    for (let i = 0; i < message.apis.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.apis[i]);
+                if (message.requests != null && Object.hasOwnProperty.call(message, "requests"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.requests);
+                if (message.errors != null && Object.hasOwnProperty.call(message, "errors"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.errors);
+                if (message.latencies != null && Object.hasOwnProperty.call(message, "latencies"))
+                    for (let keys = Object.keys(message.latencies), i = 0; i < keys.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).fork().uint32(/* id 1, wireType 0 =*/8).uint32(keys[i]).uint32(/* id 2, wireType 0 =*/16).uint32(message.latencies[keys[i]]).ldelim();
+                if (message.receivedBytes != null && Object.hasOwnProperty.call(message, "receivedBytes"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.receivedBytes);
+                if (message.sentBytes != null && Object.hasOwnProperty.call(message, "sentBytes"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.sentBytes);
+                if (message.connections != null && Object.hasOwnProperty.call(message, "connections"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.connections);
+                if (message.watches != null && Object.hasOwnProperty.call(message, "watches"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.watches);
+                if (message.leases != null && Object.hasOwnProperty.call(message, "leases"))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.leases);
+                if (message.used != null && message.used.length)
+                    for (let i = 0; i < message.used.length; ++i)
+                        $root.mokv.v1.KeyCount.encode(message.used[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                if (message.watched != null && message.watched.length)
+                    for (let i = 0; i < message.watched.length; ++i)
+                        $root.mokv.v1.KeyCount.encode(message.watched[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
+                if (message.busiestAddress != null && Object.hasOwnProperty.call(message, "busiestAddress"))
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.busiestAddress);
+                if (message.busiestLoad != null && Object.hasOwnProperty.call(message, "busiestLoad"))
+                    writer.uint32(/* id 14, wireType 1 =*/113).double(message.busiestLoad);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientReport message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ClientReport
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ClientReport} ClientReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientReport.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message, key, value;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ClientReport();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.client = $root.mokv.v1.ClientIdentity.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.apis && message.apis.length))
+                                message.apis = [];
+                            message.apis.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            message.requests = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.errors = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            if (message.latencies === $util.emptyObject)
+                                message.latencies = {};
+                            let end2 = reader.uint32() + reader.pos;
+                            if (end2 > reader.len)
+                                throw RangeError("index out of range");
+                            reader.len = end2;
+                            key = 0;
+                            value = 0;
+                            while (reader.pos < end2) {
+                                let tag2 = reader.uint32();
+                                switch (tag2 >>> 3) {
+                                case 1:
+                                    key = reader.uint32();
+                                    break;
+                                case 2:
+                                    value = reader.uint32();
+                                    break;
+                                default:
+                                    reader.skipType(tag2 & 7, long);
+                                    break;
+                                }
+                            }
+                            if (reader.pos !== end2)
+                                throw RangeError("index out of range");
+                            reader.len = end;
+                            message.latencies[key] = value;
+                            break;
+                        }
+                    case 6: {
+                            message.receivedBytes = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.sentBytes = reader.uint64();
+                            break;
+                        }
+                    case 8: {
+                            message.connections = reader.uint64();
+                            break;
+                        }
+                    case 9: {
+                            message.watches = reader.uint64();
+                            break;
+                        }
+                    case 10: {
+                            message.leases = reader.uint64();
+                            break;
+                        }
+                    case 11: {
+                            if (!(message.used && message.used.length))
+                                message.used = [];
+                            message.used.push($root.mokv.v1.KeyCount.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 12: {
+                            if (!(message.watched && message.watched.length))
+                                message.watched = [];
+                            message.watched.push($root.mokv.v1.KeyCount.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 13: {
+                            message.busiestAddress = reader.string();
+                            break;
+                        }
+                    case 14: {
+                            message.busiestLoad = reader.double();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ClientReport;
+        })();
+
+        v1.KeyTarget = (function() {
+
+            /**
+             * Properties of a KeyTarget.
+             * @memberof mokv.v1
+             * @interface IKeyTarget
+             * @property {string|null} [operation] KeyTarget operation
+             * @property {string|null} [kind] KeyTarget kind
+             * @property {string|null} [start] KeyTarget start
+             * @property {string|null} [end] KeyTarget end
+             */
+
+            /**
+             * Constructs a new KeyTarget.
+             * @memberof mokv.v1
+             * @classdesc Represents a KeyTarget.
+             * @implements IKeyTarget
+             * @constructor
+             * @param {mokv.v1.IKeyTarget=} [properties] Properties to set
+             */
+            function KeyTarget(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * KeyTarget operation.
+             * @member {string} operation
+             * @memberof mokv.v1.KeyTarget
+             * @instance
+             */
+            KeyTarget.prototype.operation = "";
+
+            /**
+             * KeyTarget kind.
+             * @member {string} kind
+             * @memberof mokv.v1.KeyTarget
+             * @instance
+             */
+            KeyTarget.prototype.kind = "";
+
+            /**
+             * KeyTarget start.
+             * @member {string} start
+             * @memberof mokv.v1.KeyTarget
+             * @instance
+             */
+            KeyTarget.prototype.start = "";
+
+            /**
+             * KeyTarget end.
+             * @member {string} end
+             * @memberof mokv.v1.KeyTarget
+             * @instance
+             */
+            KeyTarget.prototype.end = "";
+
+            /**
+             * Creates a new KeyTarget instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.KeyTarget
+             * @static
+             * @param {mokv.v1.IKeyTarget=} [properties] Properties to set
+             * @returns {mokv.v1.KeyTarget} KeyTarget instance
+             */
+            KeyTarget.create = function create(properties) {
+                return new KeyTarget(properties);
+            };
+
+            /**
+             * Encodes the specified KeyTarget message. Does not implicitly {@link mokv.v1.KeyTarget.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.KeyTarget
+             * @static
+             * @param {mokv.v1.IKeyTarget} message KeyTarget message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeyTarget.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.operation != null && Object.hasOwnProperty.call(message, "operation"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.operation);
+                if (message.kind != null && Object.hasOwnProperty.call(message, "kind"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.kind);
+                if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.start);
+                if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.end);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeyTarget message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.KeyTarget
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.KeyTarget} KeyTarget
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeyTarget.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.KeyTarget();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.operation = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.kind = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.start = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            message.end = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return KeyTarget;
+        })();
+
+        v1.KeyCount = (function() {
+
+            /**
+             * Properties of a KeyCount.
+             * @memberof mokv.v1
+             * @interface IKeyCount
+             * @property {mokv.v1.IKeyTarget|null} [target] KeyCount target
+             * @property {number|null} [count] KeyCount count
+             * @property {number|null} [samples] KeyCount samples
+             */
+
+            /**
+             * Constructs a new KeyCount.
+             * @memberof mokv.v1
+             * @classdesc Represents a KeyCount.
+             * @implements IKeyCount
+             * @constructor
+             * @param {mokv.v1.IKeyCount=} [properties] Properties to set
+             */
+            function KeyCount(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * KeyCount target.
+             * @member {mokv.v1.IKeyTarget|null|undefined} target
+             * @memberof mokv.v1.KeyCount
+             * @instance
+             */
+            KeyCount.prototype.target = null;
+
+            /**
+             * KeyCount count.
+             * @member {number} count
+             * @memberof mokv.v1.KeyCount
+             * @instance
+             */
+            KeyCount.prototype.count = 0;
+
+            /**
+             * KeyCount samples.
+             * @member {number} samples
+             * @memberof mokv.v1.KeyCount
+             * @instance
+             */
+            KeyCount.prototype.samples = 0;
+
+            /**
+             * Creates a new KeyCount instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.KeyCount
+             * @static
+             * @param {mokv.v1.IKeyCount=} [properties] Properties to set
+             * @returns {mokv.v1.KeyCount} KeyCount instance
+             */
+            KeyCount.create = function create(properties) {
+                return new KeyCount(properties);
+            };
+
+            /**
+             * Encodes the specified KeyCount message. Does not implicitly {@link mokv.v1.KeyCount.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.KeyCount
+             * @static
+             * @param {mokv.v1.IKeyCount} message KeyCount message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeyCount.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                    $root.mokv.v1.KeyTarget.encode(message.target, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.count != null && Object.hasOwnProperty.call(message, "count"))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.count);
+                if (message.samples != null && Object.hasOwnProperty.call(message, "samples"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.samples);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeyCount message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.KeyCount
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.KeyCount} KeyCount
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeyCount.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.KeyCount();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.target = $root.mokv.v1.KeyTarget.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.count = reader.double();
+                            break;
+                        }
+                    case 3: {
+                            message.samples = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return KeyCount;
+        })();
+
+        v1.CostlyRequest = (function() {
+
+            /**
+             * Properties of a CostlyRequest.
+             * @memberof mokv.v1
+             * @interface ICostlyRequest
+             * @property {mokv.v1.IClientIdentity|null} [client] CostlyRequest client
+             * @property {string|null} [method] CostlyRequest method
+             * @property {mokv.v1.IKeyTarget|null} [target] CostlyRequest target
+             * @property {number|null} [count] CostlyRequest count
+             * @property {number|null} [durationUs] CostlyRequest durationUs
+             * @property {number|null} [bytes] CostlyRequest bytes
+             * @property {number|null} [agoMs] CostlyRequest agoMs
+             */
+
+            /**
+             * Constructs a new CostlyRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a CostlyRequest.
+             * @implements ICostlyRequest
+             * @constructor
+             * @param {mokv.v1.ICostlyRequest=} [properties] Properties to set
+             */
+            function CostlyRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * CostlyRequest client.
+             * @member {mokv.v1.IClientIdentity|null|undefined} client
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.client = null;
+
+            /**
+             * CostlyRequest method.
+             * @member {string} method
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.method = "";
+
+            /**
+             * CostlyRequest target.
+             * @member {mokv.v1.IKeyTarget|null|undefined} target
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.target = null;
+
+            /**
+             * CostlyRequest count.
+             * @member {number} count
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.count = 0;
+
+            /**
+             * CostlyRequest durationUs.
+             * @member {number} durationUs
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.durationUs = 0;
+
+            /**
+             * CostlyRequest bytes.
+             * @member {number} bytes
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.bytes = 0;
+
+            /**
+             * CostlyRequest agoMs.
+             * @member {number} agoMs
+             * @memberof mokv.v1.CostlyRequest
+             * @instance
+             */
+            CostlyRequest.prototype.agoMs = 0;
+
+            /**
+             * Creates a new CostlyRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.CostlyRequest
+             * @static
+             * @param {mokv.v1.ICostlyRequest=} [properties] Properties to set
+             * @returns {mokv.v1.CostlyRequest} CostlyRequest instance
+             */
+            CostlyRequest.create = function create(properties) {
+                return new CostlyRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CostlyRequest message. Does not implicitly {@link mokv.v1.CostlyRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.CostlyRequest
+             * @static
+             * @param {mokv.v1.ICostlyRequest} message CostlyRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CostlyRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.client != null && Object.hasOwnProperty.call(message, "client"))
+                    $root.mokv.v1.ClientIdentity.encode(message.client, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.method != null && Object.hasOwnProperty.call(message, "method"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.method);
+                if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                    $root.mokv.v1.KeyTarget.encode(message.target, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.count != null && Object.hasOwnProperty.call(message, "count"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.count);
+                if (message.durationUs != null && Object.hasOwnProperty.call(message, "durationUs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.durationUs);
+                if (message.bytes != null && Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.bytes);
+                if (message.agoMs != null && Object.hasOwnProperty.call(message, "agoMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.agoMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a CostlyRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.CostlyRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.CostlyRequest} CostlyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CostlyRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.CostlyRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.client = $root.mokv.v1.ClientIdentity.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.method = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.target = $root.mokv.v1.KeyTarget.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.count = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.durationUs = reader.uint64();
+                            break;
+                        }
+                    case 6: {
+                            message.bytes = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.agoMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return CostlyRequest;
         })();
 
         v1.HashRequest = (function() {
@@ -42568,6 +43934,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [tokenHash] ForwardedCall tokenHash
              * @property {string|null} [certificateValidFrom] ForwardedCall certificateValidFrom
              * @property {string|null} [certificateValidTo] ForwardedCall certificateValidTo
+             * @property {string|null} [program] ForwardedCall program
              */
 
             /**
@@ -42690,6 +44057,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.certificateValidTo = "";
 
             /**
+             * ForwardedCall program.
+             * @member {string} program
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.program = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -42743,6 +44118,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.certificateValidFrom);
                 if (message.certificateValidTo != null && Object.hasOwnProperty.call(message, "certificateValidTo"))
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.certificateValidTo);
+                if (message.program != null && Object.hasOwnProperty.call(message, "program"))
+                    writer.uint32(/* id 14, wireType 2 =*/114).string(message.program);
                 return writer;
             };
 
@@ -42830,6 +44207,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 13: {
                             message.certificateValidTo = reader.string();
+                            break;
+                        }
+                    case 14: {
+                            message.program = reader.string();
                             break;
                         }
                     default:

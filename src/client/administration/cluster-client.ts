@@ -232,6 +232,11 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.stats, request, options);
   }
 
+  /** Streams the load of each client on one node, every 2 s. Add up all nodes' reports to get the cluster's. */
+  clients(options: NodeCallOptions = {}): AsyncGenerator<mokv.v1.ClientsReport, void, void> {
+    return this.#calls.stream(clusterService.clients, {}, options);
+  }
+
   /** Returns a hash of the state that one node has applied up to `index`, which defaults to its last applied index. */
   hash(
     request: { readonly index?: number; readonly contents?: boolean } = {},

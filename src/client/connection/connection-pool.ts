@@ -1,3 +1,4 @@
+import type { OutgoingHttpHeaders } from 'node:http2';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import type { CallLimits } from './call-limits.ts';
@@ -14,12 +15,16 @@ const limits = {
 export class ConnectionPool {
   readonly pin: ClusterPin;
   readonly #security: ClientSecurity;
-  readonly #isMonitoring: boolean;
+  readonly #headers: OutgoingHttpHeaders;
   readonly #connections = new Map<string, Connection>();
   #isClosed = false;
 
-  constructor(security: ClientSecurity, clusterId: string | undefined, isMonitoring = false) {
-    this.#isMonitoring = isMonitoring;
+  constructor(
+    security: ClientSecurity,
+    clusterId: string | undefined,
+    headers: OutgoingHttpHeaders = {},
+  ) {
+    this.#headers = headers;
     this.#security = security;
     this.pin = new ClusterPin(clusterId);
   }
@@ -32,7 +37,7 @@ export class ConnectionPool {
       this.keepOnly(new Set([...this.#connections.keys()].slice(-limits.connectionsMax / 2)));
     const connection =
       this.#connections.get(address) ??
-      new Connection(endpoint, this.#security, this.pin, this.#isMonitoring);
+      new Connection(endpoint, this.#security, this.pin, this.#headers);
     this.#connections.set(address, connection);
     await connection.ready(call, wait).catch((cause: unknown) => {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;

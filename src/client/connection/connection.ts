@@ -51,7 +51,7 @@ export class Connection {
   readonly #security: ClientSecurity;
   readonly #target: CallTarget;
   readonly #pin: ClusterPin;
-  readonly #isMonitoring: boolean;
+  readonly #headers: OutgoingHttpHeaders;
   readonly #subchannel: Subchannel;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #closing = new AbortController();
@@ -62,8 +62,13 @@ export class Connection {
   #diagnosis: Promise<MokvError | undefined> | undefined;
   #isMokv = false;
 
-  constructor(endpoint: HostPort, security: ClientSecurity, pin: ClusterPin, isMonitoring = false) {
-    this.#isMonitoring = isMonitoring;
+  constructor(
+    endpoint: HostPort,
+    security: ClientSecurity,
+    pin: ClusterPin,
+    headers: OutgoingHttpHeaders = {},
+  ) {
+    this.#headers = headers;
     this.#endpoint = endpoint;
     this.#pin = pin;
     this.#security = security;
@@ -232,7 +237,7 @@ export class Connection {
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
-    if (this.#isMonitoring) headers['mokv-monitoring'] = 'true';
+    Object.assign(headers, this.#headers);
     const onTokenInfo = addToken(headers, this.#security);
     const kind = method.path === keysService.watch.path ? 'watch' : 'long-lived';
     const stream = isLongLived
@@ -332,7 +337,6 @@ function callHeaders(
     ':path': path,
     te: 'trailers',
     'content-type': 'application/grpc',
-    'user-agent': 'mokv',
   };
   if (deadline === Number.POSITIVE_INFINITY) return headers;
   return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(deadline - Date.now(), 1)) };

@@ -340,6 +340,9 @@ export function toLeaseInfo(lease: mokv.v1.ILease): LeaseInfo {
     remainingMs: Math.min(remainingTtl(lease) ?? 0, lease.ttlMs ?? 0),
     keysCount: lease.keysCount ?? 0,
     keys: lease.keys ?? [],
+    ...(lease.holderAddress && {
+      holder: { address: lease.holderAddress, program: lease.holderProgram ?? '' },
+    }),
   };
 }
 

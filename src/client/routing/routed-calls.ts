@@ -11,6 +11,7 @@ import {
   streamTimeoutMs,
   withIdleTimeout,
 } from '../connection/call-limits.ts';
+import { clientHeaders, type Introduction } from '../connection/client-headers.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool } from '../connection/connection-pool.ts';
@@ -47,7 +48,7 @@ const limits = {
   redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
-export interface RoutingOptions extends PinOptions {
+export interface RoutingOptions extends PinOptions, Introduction {
   /** The address of a node embedded in this process. Calls that do not need the leader try this node first. */
   readonly home?: HostPort | undefined;
   /** The default timeout for calls, in milliseconds. */
@@ -57,8 +58,6 @@ export interface RoutingOptions extends PinOptions {
    * their deadline, because the servers may still be starting.
    */
   readonly failFast?: boolean | undefined;
-  /** Excludes this client's reads from the load that `mokv top` and `mokv status` show. Metrics still count them. */
-  readonly monitoring?: boolean | undefined;
   /** Called with the new `state` whenever the connection state changes. */
   readonly onState?: ((state: ClientState) => void) | undefined;
   /** Called after every call attempt, including retries. */
@@ -128,7 +127,7 @@ export class RoutedCalls {
       this.#connections.pin.isConfirmed ||= state === 'ready';
       options.onState?.(state);
     });
-    this.#connections = new ConnectionPool(security, options.clusterId, options.monitoring);
+    this.#connections = new ConnectionPool(security, options.clusterId, clientHeaders(options));
     this.#table = new ServerTable(endpoints, Date.now);
     // Without TLS, nothing would prove that a remembered address still belongs to the cluster.
     const remembered =

@@ -28,7 +28,7 @@ describe('statistics', () => {
     const { operations, keys, revision, appliedIndex } = await nextBucket();
     expect({ keys, revision, appliedIndex }).toEqual({ keys: 3, revision: 7, appliedIndex: 9 });
     const [get, set] = operations;
-    expect(get).toMatchObject({ kind: 'get', count: 100, errors: 0 });
+    expect(get).toMatchObject({ kind: 'get', count: 100, errors: 0, refused: 0 });
     // The histogram is exact to three digits.
     expect(get?.p50Us).toBeGreaterThanOrEqual(50_000);
     expect(get?.p50Us).toBeLessThan(51_000);

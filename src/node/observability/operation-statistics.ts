@@ -197,6 +197,7 @@ class OperationCounter implements OperationTotals {
   readonly #currentSecond: RecordableHistogram = createHistogram();
   /** Operations that failed with a cluster error. */
   #errors = 0;
+  #refused = 0;
 
   constructor(kind: OperationKind) {
     this.kind = kind;
@@ -205,6 +206,7 @@ class OperationCounter implements OperationTotals {
   addToSecond(durationMs: number, outcome: Outcome): void {
     this.#currentSecond.record(Math.max(1, Math.round(durationMs * 1000)));
     if (outcome === 'failed') this.#errors += 1;
+    if (outcome === 'refused') this.#refused += 1;
   }
 
   addToTotals(durationMs: number, outcome: Outcome): void {
@@ -220,12 +222,14 @@ class OperationCounter implements OperationTotals {
       kind: this.kind,
       count,
       errors: this.#errors,
+      refused: this.#refused,
       p50Us: this.#currentSecond.percentile(50),
       p99Us: this.#currentSecond.percentile(99),
       maxUs: max,
     };
     this.#currentSecond.reset();
     this.#errors = 0;
+    this.#refused = 0;
     return [bucket];
   }
 }

@@ -10,6 +10,8 @@ export interface AuditedCaller {
   /** Undefined when the caller could not be authenticated. */
   readonly user: string | undefined;
   readonly peer: string;
+  /** The caller's User-Agent, which forwarded calls carry along. It is not audited, because anyone can forge it. */
+  readonly program?: string;
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: { readonly id: string; readonly hash: string } | undefined;

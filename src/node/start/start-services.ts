@@ -19,8 +19,10 @@ import { type AuthoritySource, createUserSigner } from '../security/tls/user-sig
 import { Authentication } from '../server/access/authentication.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
 import { ClusterUsers } from '../server/access/users/cluster-users.ts';
+import { ClientActivity } from '../server/activity/client-activity.ts';
 import { accessRpcs } from '../server/administration/access-service.ts';
 import { AccessWriter } from '../server/administration/access-writer.ts';
+import { clientsRpc } from '../server/administration/clients-service.ts';
 import {
   administrationRpcs,
   clusterRpcs,
@@ -92,7 +94,9 @@ export async function startServices(
   options.membership.pendingVoters.writer = accessWriter;
   const coverage = startCoverageRecorder(shutdown, options, accessWriter);
   const memory = new CallMemory(node, config.limits);
+  const activity = new ClientActivity(node);
   const store = new StoreService({
+    activity,
     clients: memory.clients,
     node,
     authorization: access.authorization,
@@ -105,7 +109,7 @@ export async function startServices(
   options.metrics.register(usageMetrics(usage));
   const sharing = await startSharedState(shutdown, options, accessWriter);
   const batches = { store, statistics: options.statistics };
-  const interceptors = createInterceptors(options, { ...access, memory });
+  const interceptors = createInterceptors(options, { ...access, memory, activity });
   const served = {
     rpcs: [
       ...kvRpcs(store),
@@ -129,6 +133,7 @@ export async function startServices(
         ...access,
         inspection: createLogInspection(options.replica),
       }),
+      clientsRpc({ ...access, node, activity }),
       ...administrationRpcs(options.administration),
       ...snapshotRpcs(options),
       ...accessControlRpcs(options, accessWriter, sharing),
@@ -247,7 +252,7 @@ interface Interceptors {
  */
 function createInterceptors(
   options: StartServicesOptions,
-  parts: Pick<Interceptor, 'memory' | 'users' | 'authorization'>,
+  parts: Pick<Interceptor, 'memory' | 'users' | 'authorization' | 'activity'>,
 ): Interceptors {
   const { config, node, log, metrics, journal, audit, statistics } = options;
   const logCall = createAccessLogger(log);

@@ -50,6 +50,11 @@ export function formatCount(count: number): string {
   return scaled(count, 1000, ['', 'k', 'M', 'G', 'T']);
 }
 
+/** Shows small nonzero rates as "<1" instead of rounding them to 0. */
+export function formatRate(perSecond: number): string {
+  return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
+}
+
 /** Bytes in powers of 1,024, for example "512", "84M" or "1.2G". */
 export function formatSize(bytes: number): string {
   return scaled(bytes, 1024, ['', 'K', 'M', 'G', 'T']);

@@ -277,6 +277,11 @@ export const matrix = [
     ([name, request]) =>
       [name, request, [unknown, denied, denied, denied, ok, ok, denied, denied]] as const,
   ),
+  [
+    'clients',
+    [clusterService.clients, {}],
+    [unknown, denied, denied, denied, open, open, denied, denied],
+  ],
   // The snapshot is incomplete, so an admin gets this error instead of a denial.
   [
     'restore snapshot',

@@ -17,6 +17,7 @@ import type {
 import type { LogInspection } from '../../../src/node/server/administration/observation-service.ts';
 import type { AuditedAction, AuditRecorder } from '../../../src/node/server/audit.ts';
 import { KeyScope } from '../../../src/node/server/audit.ts';
+import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
 import type { StopVerdict } from '../../../src/shared/cluster/member-state.ts';
 
 /** Accepts and records every admin operation. */
@@ -215,4 +216,11 @@ export const unsharedState = {
 export const localKeyChanges: KeyChanges = {
   areShared: () => false,
   run: async (change) => ({ answers: await change.send() }),
+};
+
+export const serviceLimits: ServiceLimits = {
+  writesPerUserMax: 4096,
+  listsPerUserMax: 4,
+  watchesPerUserMax: 10_000,
+  watchesMax: 20_000,
 };

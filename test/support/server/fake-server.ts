@@ -13,6 +13,7 @@ import {
   anonymousAuthentication,
 } from '../../../src/node/server/access/insecure-access.ts';
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
+import { ClientActivity } from '../../../src/node/server/activity/client-activity.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import type { UnaryCall } from '../../../src/node/server/grpc/call-context.ts';
 import type { CallServer, Handler } from '../../../src/node/server/grpc/call-server.ts';
@@ -159,10 +160,12 @@ export class FakeServer extends CannedServices {
     const log = new CapturedLog();
     const audit = new FakeAudit();
     const node = this.#node((propose) => propose());
+    const activity = new ClientActivity(node);
     const rpcsOn = (port: LocalNode): Rpc[] => {
       const statistics = { operationEnded: () => undefined };
       const hasCaughtUp = (): boolean => true;
       const store = new StoreService({
+        activity,
         node: port,
         authorization,
         hasCaughtUp,
@@ -185,7 +188,7 @@ export class FakeServer extends CannedServices {
       interceptor: {
         startedMs: 0,
         memory: callMemory(),
-        ...{ node, authorization, audit, authentication: anonymousAuthentication },
+        ...{ node, authorization, audit, activity, authentication: anonymousAuthentication },
         record: () => undefined,
       },
       log,

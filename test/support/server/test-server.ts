@@ -22,8 +22,10 @@ import {
   openAuthorization,
 } from '../../../src/node/server/access/authorization.ts';
 import { ClusterUsers } from '../../../src/node/server/access/users/cluster-users.ts';
+import { ClientActivity } from '../../../src/node/server/activity/client-activity.ts';
 import { accessRpcs } from '../../../src/node/server/administration/access-service.ts';
 import { AccessWriter } from '../../../src/node/server/administration/access-writer.ts';
+import { clientsRpc } from '../../../src/node/server/administration/clients-service.ts';
 import {
   administrationRpcs,
   clusterRpcs,
@@ -64,6 +66,7 @@ import {
   FakeMembership,
   lazyAuthorization,
   localKeyChanges,
+  serviceLimits,
   unsharedState,
 } from './fake-ports.ts';
 import { type ClientIdentity, ServerIdentity, type TestAuthority } from './tls-identities.ts';
@@ -87,13 +90,6 @@ export interface TestServerOptions {
   readonly takesTokens?: boolean;
 }
 
-const serviceLimits: ServiceLimits = {
-  writesPerUserMax: 4096,
-  listsPerUserMax: 4,
-  watchesPerUserMax: 10_000,
-  watchesMax: 20_000,
-};
-
 /** The full server stack on a real port, backed by a fake node. */
 export class TestServer {
   readonly authority: TestAuthority;
@@ -111,6 +107,7 @@ export class TestServer {
   readonly directory: string;
   readonly limits: ServiceLimits;
   readonly memory: CallMemory;
+  readonly activity: ClientActivity;
   readonly startedMs = performance.now();
   readonly rpcs: Rpc[];
   readonly probes: Rpc[];
@@ -151,7 +148,9 @@ export class TestServer {
     this.limits = { ...serviceLimits, ...limits };
     if (pool) fakeNode.memory = pool;
     this.memory = new CallMemory(this.node, this.limits);
+    this.activity = new ClientActivity(this.node);
     const store = new StoreService({
+      activity: this.activity,
       clients: this.memory.clients,
       node: this.node,
       authorization: this.users,
@@ -190,6 +189,7 @@ export class TestServer {
       }),
       dismissBackupsRpc(new CoverageRecorder(node, { knownMembers: [] }, writer)),
       ...observationRpcs({ ...operators, authorization: this.users }),
+      clientsRpc({ node, activity: this.activity, authorization: this.users }),
       ...administrationRpcs(this.administration),
       ...rotationRpcs(
         { readSigner: rejectUnmanaged, report: rejectUnmanaged, install: rejectUnmanaged },
@@ -331,6 +331,7 @@ export class TestServer {
     const interceptor: Interceptor = {
       startedMs: this.startedMs,
       memory: this.memory,
+      activity: this.activity,
       node: this.node,
       authentication: new Authentication(Date.now),
       authorization: this.users,

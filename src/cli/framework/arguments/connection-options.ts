@@ -104,6 +104,7 @@ async function withOpenClient<Result>(
         // only the first would be logged.
         pipeline: clients?.trace === undefined,
         monitoring,
+        program: `mokv ${clients && !monitoring ? 'repl' : (run.parsed?.entry?.name ?? '')}`,
         // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
         // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
         // client.

@@ -260,7 +260,7 @@ function statusResponse(
 
 function countOperations(buckets: readonly StatisticsBucket[]): number {
   const counts = buckets.flatMap(({ operations }) =>
-    operations.map(({ count, errors }) => count - errors),
+    operations.map(({ count, errors, refused }) => count - errors - (refused ?? 0)),
   );
   return counts.reduce((sum, count) => sum + count, 0);
 }

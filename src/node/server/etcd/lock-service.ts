@@ -160,7 +160,7 @@ class Contender {
     request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
     const { leaderCalls, store } = this.#context;
-    using _watch = store.clients.addWatch(this.#call.user);
+    using _watch = store.countWatch(this.#call, queueRange(request.name));
     this.#call.markLongLived('watch');
     const { name, value = null } = request;
     const lease =
@@ -188,7 +188,7 @@ class Contender {
 
   /** Sends the current leader (the oldest key) whenever the leader or its value changes. */
   async observe(name: Uint8Array, stream: ResponseStream<election.ILeaderResponse>): Promise<void> {
-    using _watch = this.#context.store.clients.addWatch(this.#call.user);
+    using _watch = this.#context.store.countWatch(this.#call, queueRange(name));
     void stream.whenCancelled();
     let sent: number | null | undefined;
     while (!stream.cancelled) {

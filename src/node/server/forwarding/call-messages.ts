@@ -22,6 +22,7 @@ export function encodeCall(
     request,
     user: caller.user ?? '',
     peer: caller.peer,
+    program: caller.program ?? null,
     certificateSerial: serialNumber,
     certificateSha256: fingerprint256,
     certificateValidFrom: caller.auth.sslPeerCertificate?.valid_from ?? null,
@@ -50,7 +51,7 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
     id: call.id,
     method: call.method,
     request: bufferOf(call.request),
-    caller: { user: call.user, peer: call.peer, auth },
+    caller: { user: call.user, peer: call.peer, program: call.program, auth },
     clusterId: call.clusterId || undefined,
     deadline: call.timeoutMs === 0 ? Number.POSITIVE_INFINITY : Date.now() + call.timeoutMs,
   };

@@ -2,6 +2,7 @@ import { type Duplex, duplexPair } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { callMemory } from '../../../../test/support/server/call-memory.ts';
+import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
 import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { kvService } from '../../../api/services.ts';
@@ -10,6 +11,7 @@ import { noSubjects } from '../../kv/subjects.ts';
 import type { Leader } from '../../raft/output.ts';
 import { Pacer } from '../../runtime/pacer/pacer.ts';
 import { allowAll } from '../access/insecure-access.ts';
+import { ClientActivity } from '../activity/client-activity.ts';
 import type { AuditedCaller } from '../audit.ts';
 import { callLeader, type RetrySafety } from '../grpc/leader-calls.ts';
 import { unary } from '../grpc/rpc.ts';
@@ -298,6 +300,7 @@ class TestNode {
     this.forwarding.start([set], {
       node: this,
       startedMs: 0,
+      activity: new ClientActivity(new FakeNode()),
       memory: callMemory(),
       authentication: { userOf: () => expect.fail('the user is known') },
       authorization: await allowAll(),

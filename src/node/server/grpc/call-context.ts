@@ -1,5 +1,6 @@
 import { clusterHeader, clusterReasons } from '../../../api/cluster-header.ts';
 import { type CallStatus, toCallStatus } from '../../../api/error-status.ts';
+import { keysService } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { isClusterId } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
@@ -17,6 +18,9 @@ import {
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
 import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
+import type { ClientActivity } from '../activity/client-activity.ts';
+import type { Access } from '../activity/key-target.ts';
+import { type ClientConnection, Origin } from '../activity/origin.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import { nonMemberError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -27,6 +31,11 @@ import type { MessageParts } from './message-frames.ts';
 
 /** How long a node may be without a leader before it fails calls that require one. Allows for two election rounds. */
 const electionMs = 4000;
+
+/** Methods whose operations count as requests, instead of the call. */
+const batchMethods: ReadonlySet<string> = new Set(
+  [keysService.batch, keysService.pipeline, keysService.import].map(({ path }) => path),
+);
 
 /** The permissions required to call a method. */
 export type Requirement<Request> =
@@ -93,6 +102,7 @@ export interface Interceptor {
   readonly users?: ClusterUsers | undefined;
   readonly audit: AuditRecorder;
   readonly memory: CallMemory;
+  readonly activity: ClientActivity;
   /** Undefined if calls must not be forwarded to the leader. */
   readonly leaderCalls?: LeaderCalls | undefined;
   record(call: CallRecord): void;
@@ -107,6 +117,9 @@ interface Call {
   readonly isMonitoring?: boolean;
   readonly memory: ConnectionMemory;
   readonly responseCopies?: number;
+  readonly responseBytes: number;
+  /** Undefined for calls forwarded by another node. */
+  readonly client?: ClientConnection;
   /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
   keepRequest?(): Disposable | undefined;
   /** See the `TransportCall` method of the same name. Undefined for calls forwarded by another node. */
@@ -132,12 +145,17 @@ export class CallContext {
   readonly method: string;
   readonly #call: Call;
   #user: string | undefined;
+  #origin: Origin | undefined;
   #key: string | undefined;
+  #requestBytes = 0;
   #isAdmitted = false;
+  #isLongLived = false;
   #isForwarded = false;
   #mustForward = false;
   /** Extra fields that the handler adds to the call's audit record. */
   auditDetail: AuditObject | undefined;
+  /** Set by the store service, to name the keys of a slow or large call. */
+  accesses: readonly Access[] | undefined;
 
   constructor(interceptor: Interceptor, method: string, call: Call) {
     this.#interceptor = interceptor;
@@ -156,7 +174,23 @@ export class CallContext {
 
   get identity(): AuditedCaller {
     const auth = this.#call.getAuthContext();
-    return auth.forwarded ?? { user: this.#user, peer: this.peer, auth };
+    return (
+      auth.forwarded ?? { user: this.#user, peer: this.peer, program: this.origin.program, auth }
+    );
+  }
+
+  get origin(): Origin {
+    if (this.#origin !== undefined) return this.#origin;
+    const { client } = this.#call;
+    this.#origin = client
+      ? this.#interceptor.activity.originOf(client, this.user)
+      : new Origin(this.user, this.peer, this.#call.getAuthContext().forwarded?.program ?? '');
+    return this.#origin;
+  }
+
+  requestArrived(bytes: number): void {
+    this.#requestBytes = bytes;
+    this.#interceptor.node.pacer.noteCall(bytes);
   }
 
   /**
@@ -214,6 +248,7 @@ export class CallContext {
    */
   markLongLived(kind: LongLivedKind): void {
     this.#call.markLongLived?.(kind);
+    this.#isLongLived = true;
   }
 
   /**
@@ -312,6 +347,8 @@ export class CallContext {
     if (subject === 'public' && this.#call.getAuthContext().isUnauthenticated) return '';
     if (subject === 'invitation' && this.#call.getAuthContext().isInvitation) return '';
     this.#user = this.#interceptor.authentication.userOf(this.#call);
+    const { client } = this.#call;
+    this.#origin = client && this.#interceptor.activity.originOf(client, this.#user);
     checkCluster(this.#interceptor.node, this.#call, subject);
     if (subject !== 'public' && subject !== 'authenticated')
       this.#interceptor.users?.check(this.#user);
@@ -325,7 +362,7 @@ export class CallContext {
   }
 
   #record(code: number, error: unknown): void {
-    this.#interceptor.record({
+    const call = {
       method: this.method,
       user: this.#user,
       peer: this.peer,
@@ -335,6 +372,21 @@ export class CallContext {
       key: this.#key,
       isForwarded: this.#isForwarded,
       isMonitoring: this.#call.isMonitoring,
+    };
+    this.#interceptor.record(call);
+    const bytes = this.#requestBytes + this.#call.responseBytes;
+    if (this.#interceptor.activity.wants(call.durationMs, bytes)) this.#attribute(call, bytes);
+  }
+
+  /** Counts the call as a request of its client, unless the leader, its operations or its watches count instead. */
+  #attribute({ method, code, error, durationMs }: CallRecord, bytes: number): void {
+    if (this.#isForwarded || this.#isLongLived) return;
+    if (this.#isAdmitted && batchMethods.has(method)) return;
+    this.#interceptor.activity.requestEnded(this, {
+      durationMs,
+      bytes,
+      failure: code === statusCodes.OK ? undefined : error instanceof MokvError ? error : {},
+      accessesOf: () => this.accesses,
     });
   }
 

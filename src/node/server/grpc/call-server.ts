@@ -8,6 +8,8 @@ import { clientCosts } from '../../runtime/memory/budget.ts';
 import type { Pacer } from '../../runtime/pacer/pacer.ts';
 import { onRetired } from '../../runtime/retired-connection.ts';
 import { ConnectionUsers } from '../access/users/connection-users.ts';
+import type { ClientActivity } from '../activity/client-activity.ts';
+import { ClientConnection } from '../activity/origin.ts';
 import { encodeHeaderBlock } from '../http2/hpack-encoder.ts';
 import { Http2Socket } from '../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../http2/request-fields.ts';
@@ -81,6 +83,7 @@ type CallHead = Pick<
   RequestFields,
   | 'path'
   | 'token'
+  | 'userAgent'
   | 'isTooLarge'
   | 'timeout'
   | 'encoding'
@@ -118,6 +121,7 @@ export class CallServer {
   readonly #unauthenticated: UnauthenticatedConnections;
   readonly #memory: CallMemory;
   readonly #users: Interceptor['users'];
+  readonly #activity: ClientActivity;
   readonly #accessTimer = new Interval(() => this.#pollAccess(), limits.accessPollMs).unref();
   #isClosed = false;
 
@@ -130,6 +134,7 @@ export class CallServer {
     interceptor.memory.clients.evictable = this.#unauthenticated;
     this.#memory = interceptor.memory;
     this.#users = interceptor.users;
+    this.#activity = interceptor.activity;
     this.#serveHttp = serveHttp;
     this.#reject = reject;
   }
@@ -166,11 +171,13 @@ export class CallServer {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     // HTTP/1.1 has no PING, so assume that the client is alive.
     const probe = (): boolean => served instanceof Http1Socket || served.probe();
+    const user = auth.sslPeerCertificate?.subject.CN?.toString();
     const connection: Connection = {
       peer,
+      client: new ClientConnection(socket, user ?? '', peer),
       auth,
       access: undefined,
-      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN ?? noUser}`, probe),
+      memory: this.#memory.connect(user ?? noUser, probe),
       unauthenticated: undefined,
       tokenCalls: undefined,
       longLivedCalls: undefined,
@@ -195,8 +202,10 @@ export class CallServer {
       endCalls(connection, `${reason}: retry on a new connection`);
     });
     this.#connections.set(served, connection);
+    this.#activity.connected(connection.client);
     socket.on('close', () => {
       this.#connections.delete(served);
+      this.#activity.disconnected(connection.client);
       this.#memory.disconnect(connection.memory);
     });
   }
@@ -248,6 +257,7 @@ export class CallServer {
     const isUnauthenticated = auth.isUnauthenticated || unauthenticated !== undefined;
     const call = new TransportCall(stream, fields, connection, auth);
     const path = fields.path ?? '';
+    connection.client.noteCall(fields.userAgent, path, !(stream instanceof GrpcStream));
     const method = this.#methods.get(path);
     if (unauthenticated !== undefined && !method?.allowsUnauthenticated)
       unauthenticated.noteRejectedCall();

@@ -97,6 +97,7 @@ function authenticateForwarded({ forwarded }: AuthContext, { users }: Intercepto
 class ExecutedCall implements UnaryCall {
   readonly clusterId: string | undefined;
   readonly memory: ConnectionMemory;
+  responseBytes = 0;
   readonly #call: ForwardedCall;
   readonly #auth: AuthContext;
   readonly #end: (result: LeaderCallResult) => void;
@@ -134,7 +135,9 @@ class ExecutedCall implements UnaryCall {
   sendClusterId(): void {}
 
   sendOnly(parts: MessageParts): void {
-    this.#end({ type: 'response', response: Buffer.concat(parts) });
+    const response = Buffer.concat(parts);
+    this.responseBytes = response.length;
+    this.#end({ type: 'response', response });
   }
 
   sendStatus(status: CallStatus): void {

@@ -10,6 +10,7 @@ export type RequestHead = Readonly<
     | 'path'
     | 'timeout'
     | 'token'
+    | 'userAgent'
     | 'requiresLeader'
     | 'authority'
     | 'isTooLarge'
@@ -48,6 +49,7 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
       path,
       timeout,
       token,
+      userAgent: fields.userAgent,
       requiresLeader,
       authority,
       isTooLarge,

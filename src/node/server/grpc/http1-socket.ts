@@ -125,6 +125,7 @@ class Http1Exchange implements HttpExchange {
       timeout: headers['grpc-timeout']?.toString(),
       token: (headers.authorization ?? headers['grpc-metadata-token'])?.toString(),
       requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
+      userAgent: headers['user-agent'],
       authority,
       headers,
       contentLength: headers['content-length'],

@@ -35,6 +35,7 @@ beforeEach(async () => {
       authentication: { userOf: () => 'anybody' },
       authorization,
       audit: testServer.audit,
+      activity: testServer.activity,
       record: (one) => testServer.calls.push(one),
     },
   });

@@ -52,7 +52,7 @@ export type ServedMethod<Request, Response> = Pick<
 /** The subset of `CallContext` available to handlers. */
 export type ServedCall = Omit<
   CallContext,
-  'admit' | 'admitUser' | 'succeeded' | 'forwarded' | 'failed'
+  'requestArrived' | 'admit' | 'admitUser' | 'succeeded' | 'forwarded' | 'failed'
 >;
 
 interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
@@ -273,7 +273,7 @@ async function serveUnary<Request, Response>(
   const { gate: interceptor, codec, audit } = rpc;
   const context = new CallContext(interceptor, rpc.path, call);
   const isRead = message instanceof Uint8Array;
-  if (isRead) interceptor.node.pacer.noteCall(message.length);
+  if (isRead) context.requestArrived(message.length);
   if (isRead && codec.isHeavy?.(message)) await interceptor.node.pacer.heavyStep(context.peer);
   const isTooSlowForReads =
     interceptor.node.isTooSlowForReads && evaluateRule(rpc.awaitsLog, codec, message);

@@ -3,6 +3,7 @@ import { type CallStatus, toCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { AuthContext } from '../access/authentication.ts';
+import type { ClientConnection } from '../activity/origin.ts';
 import type { RequestFields } from '../http2/request-fields.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
 import type { LongLivedKind } from '../memory/client-memory.ts';
@@ -38,6 +39,7 @@ export interface AccessChecks {
 /** Connection state shared by all of its calls. */
 export interface Connection {
   readonly peer: string;
+  readonly client: ClientConnection;
   /**
    * Memory accounting for this connection. Without a client certificate, usage is charged to a budget shared by
    * unauthenticated clients until a valid token arrives, and then to that token's user.
@@ -81,6 +83,8 @@ export class TransportCall implements Transfer {
   readonly requiresLeader: boolean;
   readonly isMonitoring: boolean;
   dialect: Dialect | undefined;
+  /** The size of the responses passed to the transport so far. */
+  responseBytes = 0;
   readonly memory: ConnectionMemory;
   readonly #auth: AuthContext;
   readonly #stream: CallStream;
@@ -146,6 +150,10 @@ export class TransportCall implements Transfer {
   /** Memory used by an unread response, as a multiple of its encoded size. */
   get responseCopies(): number {
     return this.#stream.responseCopies ?? 1;
+  }
+
+  get client(): ClientConnection {
+    return this.#connection.client;
   }
 
   getPeer(): string {
@@ -249,12 +257,14 @@ export class TransportCall implements Transfer {
 
   /** @param sent called once the frames are written to the socket or discarded; more can then be sent */
   sendFrames(frames: Buffer, sent: () => void): void {
+    this.responseBytes += frames.length;
     this.#stream.sendFrames(frames, sent);
   }
 
   /** Sends a unary response and completes the call. @throws RESOURCE_EXHAUSTED if the response is too large */
   sendOnly(parts: MessageParts): void {
     const bytes = sizeOfParts(parts);
+    this.responseBytes = bytes;
     checkResponseSize(bytes, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
     const release = bytes > sizes.freeBytes ? this.#holdResponse(bytes) : undefined;

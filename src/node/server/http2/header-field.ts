@@ -14,6 +14,7 @@ export type FieldKind =
   | 'monitoring'
   | 'token'
   | 'tokenInfo'
+  | 'userAgent'
   | 'plain'
   | 'other'
   | 'malformed';
@@ -61,6 +62,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['grpc-metadata-hasleader', 'requiresLeader'],
   ['mokv-monitoring', 'monitoring'],
   ['mokv-token-info', 'tokenInfo'],
+  ['user-agent', 'userAgent'],
   ['authorization', 'token'],
   // etcd clients send their token in one of these two headers.
   ['token', 'token'],

@@ -22,6 +22,7 @@ export class RequestFields {
   clusterId: string | undefined;
   /** The raw value of the auth token header, used instead of a client certificate. */
   token: string | undefined;
+  userAgent: string | undefined;
   asksToForward = false;
   requiresLeader = false;
   isMonitoring = false;
@@ -44,6 +45,7 @@ export class RequestFields {
     this.encoding = undefined;
     this.clusterId = undefined;
     this.token = undefined;
+    this.userAgent = undefined;
     this.asksToForward = false;
     this.requiresLeader = false;
     this.isMonitoring = false;
@@ -105,6 +107,9 @@ export class RequestFields {
         break;
       case 'token':
         this.token ??= field.value;
+        break;
+      case 'userAgent':
+        this.userAgent ??= field.value;
         break;
       case 'plain':
         this.#addPlain(field);

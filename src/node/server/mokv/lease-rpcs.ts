@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { textOf } from '../../../shared/keys/byte-string.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { Caller } from '../store/key-access.ts';
 import { expectOutcome, leaseNotFound } from '../store/outcomes.ts';
 import { revocation } from '../store/store-leases.ts';
 import type { StoreService } from '../store/store-service.ts';
@@ -53,12 +54,12 @@ export function leaseRpcs(store: StoreService): Rpc[] {
             call,
             Math.min(limit || limits.listMax, limits.listMax),
           );
-          return { leases: visible.map((lease) => leaseMessage(store, lease)) };
+          return { leases: visible.map((lease) => leaseMessage(store, call, lease)) };
         }
         const lease = await leases.find(call, leaseId);
         if (lease === undefined) throw leaseNotFound();
         const keys = await leases.keysOf(call, lease, limits.listMax);
-        return { leases: [{ ...leaseMessage(store, lease), keys: keys.map(textOf) }] };
+        return { leases: [{ ...leaseMessage(store, call, lease), keys: keys.map(textOf) }] };
       },
     }),
   ];
@@ -72,9 +73,19 @@ function checkTtl(ttlMs: number): void {
   );
 }
 
-function leaseMessage({ node, leases }: StoreService, lease: Lease): mokv.v1.ILease {
+function leaseMessage({ node, leases }: StoreService, call: Caller, lease: Lease): mokv.v1.ILease {
   const { id, owner, ttlMs, keys } = lease;
   const expiresAtMs = node.lastBatchMs + lease.expiresAtMs - node.leaseClockMs;
   const remainingMs = leases.remainingMs(lease);
-  return { id, owner: textOf(owner), ttlMs, expiresAtMs, remainingMs, keysCount: keys.size };
+  const holder = leases.holderOf(call, lease);
+  return {
+    id,
+    owner: textOf(owner),
+    ttlMs,
+    expiresAtMs,
+    remainingMs,
+    keysCount: keys.size,
+    holderAddress: holder?.address ?? null,
+    holderProgram: holder?.program ?? null,
+  };
 }

@@ -16,6 +16,8 @@ import {
   rangeOfPrefix,
   resolveRangeSpec,
 } from '../../kv/key-range.ts';
+import type { Access } from '../activity/key-target.ts';
+import type { Origin } from '../activity/origin.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { ConnectionMemory } from '../memory/call-memory.ts';
 
@@ -26,6 +28,9 @@ export interface Caller {
   readonly peer: string;
   readonly method: string;
   readonly identity: AuditedCaller;
+  readonly origin: Origin;
+  /** The keys of the caller's latest operation. */
+  accesses?: readonly Access[] | undefined;
   readonly memory: Pick<ConnectionMemory, 'reserveForResponse'>;
 }
 

@@ -38,7 +38,10 @@ export class LeasePermissions {
    * permission on its keys (see `checkKeys`).
    */
   isOwn(user: string, { owner }: Lease): boolean {
-    if (owner === noOwner || textOf(owner) === user) return true;
+    return owner === noOwner || textOf(owner) === user || this.isAdmin(user);
+  }
+
+  isAdmin(user: string): boolean {
     return this.#authorization.policy.allowsCluster(user, 'admin');
   }
 
@@ -53,7 +56,7 @@ export class LeasePermissions {
   /** Checks write permission on every key of the lease, yielding to other calls. Rejects with PERMISSION_DENIED. */
   async checkKeys(user: string, { id, keys }: Lease): Promise<void> {
     const { policy } = this.#authorization;
-    if (policy.allowsCluster(user, 'admin') || canWriteSpan(policy, user, keys)) return;
+    if (this.isAdmin(user) || canWriteSpan(policy, user, keys)) return;
     const slices = this.#node.pacer.slices('call');
     for (const key of keys) {
       if (!policy.allowsKey(user, 'produce', textOf(key))) throw keysDenied(user, id);

@@ -3,6 +3,8 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseRef } from '../../kv/leases.ts';
+import type { LeaseHolders } from '../activity/lease-holders.ts';
+import type { Origin } from '../activity/origin.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Caller, KeyAccess } from './key-access.ts';
@@ -26,6 +28,7 @@ interface Dependencies {
   readonly reads: StoreReads;
   readonly writes: StoreWrites;
   readonly audit: AuditRecorder;
+  readonly holders: LeaseHolders;
 }
 
 /** The audit entry for a lease revocation. A rejected revocation is recorded without keys. */
@@ -44,22 +47,31 @@ export class StoreLeases {
    * Grants a lease, with the next free ID unless one is given. The caller must validate the TTL, because each API has
    * its own limits.
    */
-  grant(
-    { user }: Caller,
+  async grant(
+    { user, origin }: Caller,
     terms: LeaseRef & { readonly ttlMs: number },
     requestId?: RequestId | null,
   ): Promise<CommandOutcome> {
     const grant = { type: 'grantLease', owner: byteStringOfText(user), ...terms } as const;
-    return this.#deps.writes.propose(user, commandFor(user, requestId, grant));
+    const outcome = await this.#deps.writes.propose(user, commandFor(user, requestId, grant));
+    if (outcome.type === 'lease') this.#deps.holders.note(outcome.leaseId, origin);
+    return outcome;
   }
 
   /** Renews a lease. Rejects with NOT_FOUND or PERMISSION_DENIED. */
-  async keep({ user, peer }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
-    const { node, writes } = this.#deps;
+  async keep({ user, peer, origin }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
+    const { node, writes, holders } = this.#deps;
     const known = node.lease(leaseId);
     if (known) await this.#rounds.join(peer, this.remainingMs(known), node.pacer.now());
     if ((await this.#findOwned(user, leaseId)) === undefined) throw leaseNotFound();
-    return expectOutcome(await writes.propose(user, { type: 'keepLease', leaseId }), 'lease');
+    const outcome = await writes.propose(user, { type: 'keepLease', leaseId });
+    holders.note(leaseId, origin);
+    return expectOutcome(outcome, 'lease');
+  }
+
+  /** Returns where a lease was last granted or renewed from, if that is known and the caller is an administrator. */
+  holderOf({ user }: Caller, { id }: Lease): Origin | undefined {
+    return this.#deps.permissions.isAdmin(user) ? this.#deps.holders.of(id) : undefined;
   }
 
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND or PERMISSION_DENIED. */

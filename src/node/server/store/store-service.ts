@@ -1,3 +1,4 @@
+import { MokvError } from '../../../shared/errors.ts';
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type {
   Command,
@@ -8,9 +9,11 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
+import type { KeyRange } from '../../kv/key-range.ts';
 import { treesOf } from '../../kv/store-state.ts';
 import type { Reader } from '../../runtime/memory/pinned-views.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { ClientActivity } from '../activity/client-activity.ts';
 import type { AuditRecorder } from '../audit.ts';
 import { checkNotDiverged } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -19,6 +22,7 @@ import { UserSemaphore } from '../memory/user-semaphore.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import {
   type Caller,
+  type KeyAccess,
   keyAccessesOf,
   type NamedRange,
   rangeAccessOf,
@@ -50,6 +54,7 @@ export interface StoreServiceOptions {
   readonly audit: AuditRecorder;
   readonly limits: ServiceLimits;
   readonly clients: ClientMemory;
+  readonly activity: ClientActivity;
 }
 
 /** A command that changes keys. */
@@ -86,25 +91,28 @@ export class StoreService {
   readonly watchHub: WatchHub;
   /** Per-user limit on concurrent lists and other large scans. */
   readonly lists: UserSemaphore;
-  /** Enforces the watch limits, which apply to any call that waits for store changes. */
-  readonly clients: Pick<ClientMemory, 'addWatch'>;
+  readonly activity: ClientActivity;
+  readonly #clients: Pick<ClientMemory, 'addWatch'>;
   readonly #reads: StoreReads;
   readonly #writes: StoreWrites;
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #audit: AuditRecorder;
 
-  constructor({ node, authorization, hasCaughtUp, audit, limits, clients }: StoreServiceOptions) {
+  constructor(options: StoreServiceOptions) {
+    const { node, authorization, hasCaughtUp, audit, limits, clients, activity } = options;
     const permissions = new LeasePermissions(node, authorization);
     this.node = node;
     this.#authorization = authorization;
     this.#audit = audit;
-    this.clients = clients;
+    this.#clients = clients;
+    this.activity = activity;
     this.#reads = new StoreReads(node, hasCaughtUp);
     this.#writes = new StoreWrites(node, limits, permissions);
     this.leases = new StoreLeases({
       node,
       permissions,
       audit,
+      holders: activity.holders,
       reads: this.#reads,
       writes: this.#writes,
     });
@@ -135,12 +143,14 @@ export class StoreService {
    * Authorizes and validates an operation without running it. Rejections are audited.
    * @throws PERMISSION_DENIED, or a validation error from `checkOperation`
    */
-  admit(caller: Caller, operation: TransactionOperation): void {
+  admit(caller: Caller, operation: TransactionOperation): readonly KeyAccess[] {
     const uses = keyAccessesOf(operation);
     try {
       checkAccesses(this.#authorization.policy, caller.user, uses);
       checkOperation(operation);
+      return uses;
     } catch (error) {
+      this.#use(caller, uses);
       auditAccesses(this.#audit, caller, uses, { error });
       throw error;
     }
@@ -193,6 +203,7 @@ export class StoreService {
     send: (listing: Listing) => Promise<Result>,
   ): Promise<Result> {
     const uses = [rangeAccessOf(range)];
+    this.#use(caller, uses);
     try {
       const permission = new ReadPermission(this.#authorization, caller.user, range, 'omit');
       permission.check();
@@ -250,16 +261,34 @@ export class StoreService {
     const permission = new ReadPermission(this.#authorization, caller.user, range, forbidden);
     const record = (error?: unknown): void =>
       auditAccesses(this.#audit, caller, [readAccessOf('watch', range)], { error });
+    this.#use(caller, [readAccessOf('watch', range)]);
     try {
       permission.check();
       checkNotDiverged(this.node);
-      const counted = this.clients.addWatch(caller.user);
+      const counted = this.countWatch(caller, range);
       record();
+      this.activity.watchRequested(caller, undefined);
       return { permission, failed: record, [Symbol.dispose]: counted[Symbol.dispose] };
     } catch (error) {
       record(error);
+      this.activity.watchRequested(caller, error instanceof MokvError ? error : {});
       throw error;
     }
+  }
+
+  /**
+   * Counts any call that waits for store changes as a watch, until the result is disposed.
+   * @throws RESOURCE_EXHAUSTED at the watch limits
+   */
+  countWatch(caller: Caller, range: KeyRange): Disposable {
+    const slot = this.#clients.addWatch(caller.user);
+    const listed = this.activity.watchOpened(caller, range);
+    return {
+      [Symbol.dispose]: () => {
+        slot[Symbol.dispose]();
+        listed[Symbol.dispose]();
+      },
+    };
   }
 
   /** Discards history before this revision. This is an admin action, authorized and audited by the interceptor. */
@@ -290,12 +319,18 @@ export class StoreService {
     this.#writes.close();
   }
 
+  /** Attributes keys to the caller. Called once per operation, when it runs or is rejected. */
+  #use(caller: Caller, uses: readonly KeyAccess[]): void {
+    caller.accesses = uses;
+    this.activity.keysUsed(caller, uses);
+  }
+
   #get<Result extends LookupResult | Promise<LookupResult>>(
     caller: Caller,
     key: ByteString,
     read: () => Result,
   ): Result | Promise<Awaited<Result>> {
-    this.admit(caller, { type: 'get', key });
+    this.#use(caller, this.admit(caller, { type: 'get', key }));
     return this.#audit.reads?.overlaps(key) ? this.#getAudited(caller, key, read) : read();
   }
 
@@ -321,7 +356,7 @@ export class StoreService {
     listener: WriteListener,
   ): WriteListener | undefined {
     try {
-      this.admit(caller, command);
+      this.#use(caller, this.admit(caller, command));
     } catch (error) {
       listener.failed(error);
       return undefined;

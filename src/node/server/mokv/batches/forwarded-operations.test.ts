@@ -8,6 +8,8 @@ import { keysService } from '../../../../api/services.ts';
 import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { allowAll, anonymousAuthentication } from '../../access/insecure-access.ts';
+import { ClientActivity } from '../../activity/client-activity.ts';
+import { Origin } from '../../activity/origin.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { type LeaderCalls, toFailureResult } from '../../grpc/leader-calls.ts';
 import { StoreService } from '../../store/store-service.ts';
@@ -111,7 +113,11 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   follower.proposal = () => Promise.reject(notLeaderError(undefined));
   leader.proposal = async (command) =>
     refuses.includes(leader.commands.length) ? follower.proposal(command) : leader.apply(command);
-  const shared = { authorization: await allowAll(), audit: new FakeAudit() };
+  const shared = {
+    authorization: await allowAll(),
+    audit: new FakeAudit(),
+    activity: new ClientActivity(leader),
+  };
   const contextOf = (node: FakeNode) => ({
     statistics: { operationEnded: () => {} },
     store: new StoreService({
@@ -147,6 +153,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     clientRetries: false,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,
+    origin: new Origin('anonymous', '127.0.0.1:1', ''),
     identity: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
   };
   const executor = executorFor(context, call)((error) => expect.fail(String(error)));

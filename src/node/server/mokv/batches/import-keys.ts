@@ -6,11 +6,13 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
+import type { Failure } from '../../../observability/operation-outcome.ts';
 import { pacing } from '../../../runtime/pacer/pacer.ts';
 import { leaderWait } from '../../grpc/leader-calls.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
+import { type KeyAccess, keyAccessesOf } from '../../store/key-access.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { waitMs } from '../../store/timeout-queue.ts';
 import { toCommand, toSetWrite, type WriteRequest } from '../requests.ts';
@@ -170,21 +172,29 @@ class KeyImport {
   }
 
   async #writeHere(batch: readonly SetWrite[]): Promise<Failures> {
-    const { statistics } = this.#context;
     const startedMs = performance.now();
     const results = await this.#submit(batch);
     const durationMs = performance.now() - startedMs;
-    return results.map((result) => {
+    return results.map((result, index) => {
       if (result.type !== 'failed') {
         this.#count(result);
-        statistics.operationEnded('set', durationMs, undefined);
+        this.#record(batch[index], durationMs, undefined);
         return undefined;
       }
       const { error } = result;
       const failure = error instanceof MokvError ? error : { code: 'INTERNAL' };
-      statistics.operationEnded('set', durationMs, failure);
+      this.#record(batch[index], durationMs, failure);
       return error;
     });
+  }
+
+  #record(write: SetWrite | undefined, durationMs: number, failure: Failure | undefined): void {
+    const { statistics, store } = this.#context;
+    statistics.operationEnded('set', durationMs, failure);
+    const bytes = write?.value.length ?? 0;
+    if (write === undefined || !store.activity.wants(durationMs, bytes)) return;
+    const accessesOf = (): KeyAccess[] => keyAccessesOf(write);
+    store.activity.requestEnded(this.#call, { durationMs, bytes, failure, accessesOf });
   }
 
   /** Like `Promise.allSettled`, without the cost of a promise per key. `batch` must not be empty. */

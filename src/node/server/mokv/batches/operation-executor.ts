@@ -4,10 +4,11 @@ import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
 import { withClientAddress } from '../../grpc/call-context.ts';
 import { sizes } from '../../memory/call-memory.ts';
-import type { Caller } from '../../store/key-access.ts';
+import type { Caller, KeyAccess } from '../../store/key-access.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
+import { accessesIfValid } from '../key-rpc.ts';
 import { isPlainRead, toBatchOperation, toConsistency } from '../requests.ts';
-import { toFailure, toGetResponse } from '../responses.ts';
+import { resultBytesOf, toFailure, toGetResponse } from '../responses.ts';
 import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
@@ -88,8 +89,16 @@ export class OperationExecutor {
     const startedMs = performance.now();
     const { store, statistics } = this.#context;
     const respond: Submission['respond'] = (position, result, done = result) => {
-      const kind = kindOf(operations[position]);
-      statistics.operationEnded(kind, performance.now() - startedMs, done.failure ?? undefined);
+      const operation = operations[position] ?? {};
+      const durationMs = performance.now() - startedMs;
+      const failure = done.failure ?? undefined;
+      statistics.operationEnded(kindOf(operation), durationMs, failure);
+      const bytes = valueBytesOf(operation) + resultBytesOf(result);
+      if (store.activity.wants(durationMs, bytes)) {
+        const accessesOf = (): KeyAccess[] =>
+          accessesIfValid(() => toBatchOperation(this.#caller.user, operation));
+        store.activity.requestEnded(this.#caller, { durationMs, bytes, failure, accessesOf });
+      }
       onResult(position, result);
     };
     const submission = {
@@ -178,10 +187,17 @@ export class OperationExecutor {
   }
 }
 
-function kindOf(operation: mokv.v1.IOperation | undefined): OperationKind {
-  if (operation?.get) return 'get';
-  if (operation?.set || operation?.touch || operation?.increment) return 'set';
-  if (operation?.delete || operation?.deleteRange) return 'delete';
+/** The size of the values that an operation writes. */
+function valueBytesOf({ set, txn }: Pick<mokv.v1.IOperation, 'set' | 'txn'>): number {
+  if (!txn) return set?.value?.length ?? 0;
+  const operations = [...(txn.success ?? []), ...(txn.failure ?? [])];
+  return operations.reduce((sum, one) => sum + valueBytesOf(one), 0);
+}
+
+function kindOf(operation: mokv.v1.IOperation): OperationKind {
+  if (operation.get) return 'get';
+  if (operation.set || operation.touch || operation.increment) return 'set';
+  if (operation.delete || operation.deleteRange) return 'delete';
   return 'txn';
 }
 
