@@ -53,11 +53,11 @@ describe('keys', () => {
   it('choose the view by number and by Tab', async () => {
     const { press, store } = await start();
     await press('9');
-    expect(store.getState().ui.view).toBe('sessions');
+    expect(store.getState().ui.view).toBe('clients');
     await press(tab);
     expect(store.getState().ui.view).toBe('nodes');
     await press('\x1b[Z');
-    expect(store.getState().ui.view).toBe('sessions');
+    expect(store.getState().ui.view).toBe('clients');
   });
 
   it('move the selection, even when they arrive in one chunk', async () => {

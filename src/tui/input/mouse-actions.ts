@@ -1,3 +1,4 @@
+import { clientPaneProps } from '../screen/client-props.ts';
 import { tabAt } from '../screen/header.tsx';
 import { computeBands, contentArea, isTiny, listPageSize } from '../screen/layout.ts';
 import { listPaneProps, logPaneProps } from '../screen/list-props.ts';
@@ -54,6 +55,9 @@ function clickActions(
       return focusActions('load');
     case 'log':
       return focusActions('raft');
+    case 'hotKeys':
+    case 'costly':
+      return focusActions('clients');
     case 'preview':
       return selectedEntry(state)?.type === 'key'
         ? withOpenActions(state, focusActions('keys'))
@@ -133,6 +137,9 @@ function wheelActions(
       return [];
     case 'log':
       return peekTable(kind, logPaneProps(state, area).table);
+    case 'hotKeys':
+    case 'costly':
+      return peekTable(kind, clientPaneProps(state, kind, area).table);
     case 'preview': {
       const { id, body } = previewProps(state, area);
       return 'list' in body

@@ -1,9 +1,9 @@
-import type { LeaseInfo, SessionInfo } from '../../client/kv-api.ts';
+import type { LeaseInfo } from '../../client/kv-api.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
 
-/** Rows and columns for client-held resources: leases, lease-backed locks, and sessions. */
+/** Rows and columns for client-held resources: leases and lease-backed locks. */
 
 export interface Leases {
   readonly leases: readonly LeaseRow[];
@@ -30,27 +30,46 @@ export interface LockRow {
   readonly lease: LeaseRow | undefined;
   /** The value published by an election candidate. */
   readonly value: ValuePreview;
+  /** When the holder acquired the lock, or when a waiter joined the queue. Undefined if that is unknown. */
+  readonly since: LockTime | undefined;
+}
+
+export interface LockTime {
+  /** On the leader's clock. */
+  readonly atMs: number;
+  /** If false, it happened at this time or later. */
+  readonly isExact: boolean;
 }
 
 export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
   return [
     numberColumn('LEASE', 0, ({ id }) => id),
-    textColumn('OWNER', 3, ({ owner }) => owner),
-    numberColumn('TTL', 2, ({ ttlMs }) => ttlMs, formatAge),
+    textColumn('OWNER', 4, ({ owner }) => owner),
+    textColumn('ADDRESS', 2, ({ holder }) => holder?.address ?? ''),
+    numberColumn('TTL', 3, ({ ttlMs }) => ttlMs, formatAge),
     numberColumn('LEFT', 0, (lease) => leftMs(lease, nowMs), formatAge),
-    numberColumn('KEYS', 4, ({ keysCount }) => keysCount),
+    numberColumn('KEYS', 5, ({ keysCount }) => keysCount),
     textColumn('NAMES', 1, ({ keys }) => keys.join(' '), { flexible: { min: 16 } }),
   ];
 }
 
 export function lockColumns(nowMs: number, showsValues: boolean): readonly Column<LockRow>[] {
+  const ageMs = ({ atMs }: LockTime): number => Math.max(nowMs - atMs, 0);
   return [
     { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
     textColumn('STATE', 0, ({ place }) => (place === 0 ? 'held' : `queue #${place}`), {
       tone: ({ place }) => (place === 0 ? 'good' : 'dim'),
       sortKey: ({ place }) => place,
     }),
-    textColumn('OWNER', 5, ({ lease }) => lease?.owner ?? '-'),
+    {
+      ...numberColumn('FOR', 0, ({ since }) => since && ageMs(since)),
+      text: ({ since }) => (since ? `${since.isExact ? '' : '<'}${formatAge(ageMs(since))}` : '-'),
+    },
+    textColumn('OWNER', 7, ({ lease }) => lease?.owner ?? '-'),
+    textColumn('ADDRESS', 6, ({ lease }) => lease?.holder?.address ?? ''),
+    textColumn('PROGRAM', 5, ({ lease }) => lease?.holder?.program ?? '', {
+      flexible: { min: 10 },
+    }),
     numberColumn('TOKEN', 2, ({ fencingToken }) => fencingToken),
     numberColumn('LEASE', 3, ({ leaseId }) => leaseId),
     numberColumn('LEFT', 4, ({ lease }) => lease && leftMs(lease, nowMs), formatAge),
@@ -59,14 +78,6 @@ export function lockColumns(nowMs: number, showsValues: boolean): readonly Colum
     }),
   ];
 }
-
-export const sessionColumns: readonly Column<SessionInfo>[] = [
-  textColumn('USER', 0, ({ user }) => user),
-  textColumn('CLIENT', 0, ({ client }) => client, { flexible: { min: 16 } }),
-  numberColumn('LAST SEQ', 2, ({ lastSequence }) => lastSequence),
-  numberColumn('RESPONSES', 1, ({ answers }) => answers),
-  numberColumn('IDLE', 3, ({ idleMs }) => idleMs, formatAge),
-];
 
 function leftMs({ expiresAtMs }: LeaseRow, nowMs: number): number {
   return Math.max(expiresAtMs - nowMs, 0);

@@ -1,5 +1,5 @@
 import { commonPrefix } from '../../shared/text/common-prefix.ts';
-import type { Line, Span, Tone } from '../../terminal/styled-text.ts';
+import { type Line, type Span, type Tone, textOf } from '../../terminal/styled-text.ts';
 import {
   type Charset,
   clip,
@@ -109,6 +109,17 @@ export function fitTable<Row>(columns: readonly Column<Row>[], options: TableOpt
     rows: cells,
     matches: cells.map((row) => findRowMatches(row, patterns)),
   };
+}
+
+/** Lays out a table as plain text. A table without rows has no header either. */
+export function tableLines<Row>(
+  columns: readonly Column<Row>[],
+  options: Omit<TableOptions<Row>, 'wide'>,
+): string[] {
+  const { header, rows } = fitTable(columns, { ...options, wide: false });
+  return rows.length === 0
+    ? []
+    : [header.join(cellGap).trimEnd(), ...rows.map(joinCells).map(textOf)];
 }
 
 function fitCells<Row>(

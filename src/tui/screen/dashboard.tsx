@@ -6,6 +6,7 @@ import { isRoutine } from '../lists/events.ts';
 import { hasConsoleFocus, shownTimeline } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { oneLine } from '../state/status-text.ts';
+import { clientPaneProps } from './client-props.ts';
 import { Console } from './console.tsx';
 import { detailPaneProps } from './detail-text.ts';
 import { Dialog } from './dialog.tsx';
@@ -100,6 +101,9 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
       return <Preview {...previewProps(state, area)} />;
     case 'log':
       return <ListPane {...logPaneProps(state, area)} />;
+    case 'hotKeys':
+    case 'costly':
+      return <ListPane {...clientPaneProps(state, kind, area)} />;
     case 'load':
     case 'loadStrip':
       return <LoadPane {...loadPaneProps(state, area, kind === 'load' ? 'full' : 'strip')} />;

@@ -126,7 +126,7 @@ const viewHints: Readonly<Record<View, Hints>> = {
   changes: ['m since', '/ filter', 'Enter diff', 'z freeze'],
   leases: ['Enter keys', 'd revoke', '/ filter', 's sort'],
   locks: ['Enter open', 'd break', '/ filter'],
-  sessions: ['/ filter', 's sort'],
+  clients: ['j/k keys of a client', '/ filter', 's sort', 'z freeze'],
 };
 
 function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {

@@ -1,9 +1,9 @@
 import { Box, Spacer, Text } from 'ink';
 import type { ReactNode } from 'react';
-import { count } from '../../shared/text/quantity.ts';
+import { count, formatRate } from '../../shared/text/quantity.ts';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { joinCells } from '../lists/table.ts';
-import { formatRate, type LoadSummary, loadSummary } from '../state/load-summary.ts';
+import { type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import { readOnlyReason, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../state/status-text.ts';

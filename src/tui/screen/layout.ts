@@ -15,20 +15,19 @@ export interface Area {
  * need their size in advance to choose which rows and columns to show.
  */
 export type Bands = Readonly<
-  Record<'tabs' | 'nodes' | 'findings' | 'strip' | 'view' | 'console', number>
+  Record<'tabs' | 'nodes' | 'findings' | 'strip' | 'view' | 'selection' | 'console', number>
 >;
 
 export function computeBands(state: DashboardState): Bands {
   const { size, console, dialog, isZoomed } = state.ui;
-  const none = { tabs: 0, nodes: 0, findings: 0, strip: 0, view: 0, console: 0 };
+  const none = { tabs: 0, nodes: 0, findings: 0, strip: 0, view: 0, selection: 0, console: 0 };
   // The header and the footer take a line each.
   const body = size.rows - 2;
   if (dialog?.type === 'help') return { ...none, view: body };
   const tabs = isLargeScreen(size) ? 1 : 0;
   if (size.rows < 18 || isZoomed)
     return { ...none, tabs, [hasConsoleFocus(state) ? 'console' : 'view']: body - tabs };
-  const count = shownCluster(state)?.nodes.length || 1;
-  const nodes = Math.min(Math.max(count + 3, isWideScreen(state) ? 8 : 0), Math.floor(body * 0.41));
+  const nodes = nodesHeight(state, body);
   const rest = body - tabs - nodes;
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
   // On a wide screen, the load and events panes are next to other panes, so only a watch needs the strip.
@@ -36,7 +35,25 @@ export function computeBands(state: DashboardState): Bands {
   const strip = hasStrip ? Math.max(Math.round(rest * 0.22), 5) : 0;
   const own = consoleHeight(state, rest - strip);
   const findings = findingsHeight(state, rest - strip - own);
-  return { tabs, nodes, findings, strip, view: rest - strip - findings - own, console: own };
+  const main = rest - strip - findings - own;
+  const selection = hasClientPanes(state) && main >= 10 ? Math.round(main * 0.45) : 0;
+  return { tabs, nodes, findings, strip, view: main - selection, selection, console: own };
+}
+
+function nodesHeight(state: DashboardState, body: number): number {
+  // On a small screen, the three panes of the Clients view need the space.
+  if (hasClientPanes(state) && !isLargeScreen(state.ui.size)) return 0;
+  const count = shownCluster(state)?.nodes.length || 1;
+  return Math.min(Math.max(count + 3, isWideScreen(state) ? 8 : 0), Math.floor(body * 0.41));
+}
+
+function hasClientPanes({ ui }: DashboardState): boolean {
+  return ui.view === 'clients' && ui.detail === undefined;
+}
+
+/** Whether the main pane takes space from the console and the findings. */
+function needsSpace({ ui: { detail, view } }: DashboardState): boolean {
+  return detail !== undefined || view === 'load' || view === 'clients';
 }
 
 /** Whether the terminal has room for panes next to the nodes and the main view. */
@@ -50,10 +67,10 @@ export function isWatching({ ui }: DashboardState): boolean {
 
 /** Returns the findings pane's height, or 0 if the cluster is healthy or there is no space for a finding and its fix. */
 function findingsHeight(state: DashboardState, available: number): number {
-  const { size, detail, view, prompt } = state.ui;
+  const { size, prompt } = state.ui;
   const lines = findingBlocks(state, size.columns - 4).flat().length;
-  const needsSpace = detail !== undefined || view === 'load' || prompt?.purpose.type === 'value';
-  const height = Math.min(lines + 2, Math.floor(available * (needsSpace ? 0.35 : 0.65)));
+  const isCompact = needsSpace(state) || prompt?.purpose.type === 'value';
+  const height = Math.min(lines + 2, Math.floor(available * (isCompact ? 0.35 : 0.65)));
   return height < 4 ? 0 : height;
 }
 
@@ -62,18 +79,13 @@ function findingsHeight(state: DashboardState, available: number): number {
  * focus and the last command's output is long.
  */
 function consoleHeight(state: DashboardState, available: number): number {
-  const {
-    console: { rows },
-    detail,
-    view,
-  } = state.ui;
+  const { rows } = state.ui.console;
   const fitting = (lines: number, share: number): number =>
     Math.min(lines + 3, Math.round(available * share));
   const usual = fitting(Math.max(rows.length, 2), 0.41);
   if (hasConsoleFocus(state))
     return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
-  // Minimize the console to make space for charts and detail panes.
-  return detail !== undefined || view === 'load' ? 3 : usual;
+  return needsSpace(state) ? 3 : usual;
 }
 
 /** Whether the terminal is so small that only a one-line summary is shown. */

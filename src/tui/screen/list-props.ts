@@ -1,6 +1,7 @@
 import { count, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle, wrapLine } from '../../terminal/terminal-text.ts';
+import { clientsRemarks } from '../lists/clients.ts';
 import { parseSearch } from '../lists/keys.ts';
 import { buildList, type List, logList, shownPage } from '../state/lists.ts';
 import type { Part } from '../state/model.ts';
@@ -12,7 +13,7 @@ import {
   wheelScrollOffset,
 } from '../state/selectors.ts';
 import { type DashboardState, type ListView, viewTitle } from '../state/state.ts';
-import { paneStatus } from '../state/status-text.ts';
+import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { type Area, clampScroll, contentArea } from './layout.ts';
 import type { ListPaneProps } from './list-pane.tsx';
 import { headingWidth } from './pane.tsx';
@@ -56,16 +57,35 @@ export function listPaneProps(state: DashboardState, view: ListView, area: Area)
 /** Builds the log pane: the leader's latest Raft entries, newest first, without payloads. */
 export function logPaneProps(state: DashboardState, area: Area): ListPaneProps {
   const tail = state.raft.latest?.value;
-  const list = logList(state);
-  const { failure, staleMs } = paneStatus(state, 'raft');
-  const notes = notesOf(list, area, paneStatus(state, 'cluster').failure ?? failure, '');
-  const { width, height: whole } = contentArea(area);
-  const height = whole - notes.length;
-  const from = clampScroll(wheelScrollOffset(state, 'log') ?? 0, list.ids.length, height - 1);
+  const own = paneStatus(state, 'raft');
+  const failure = paneStatus(state, 'cluster').failure ?? own.failure;
   return {
-    area,
+    ...sidePaneProps(state, logList(state), { ...own, id: 'log', area, failure, empty: '' }),
     title: 'Log',
     remarks: tail ? [`${tail.nodeId}, first index ${tail.firstIndex}`, logTimeRemark(state)] : [],
+  };
+}
+
+interface SidePane extends PaneStatus {
+  /** Identifies the pane to the mouse wheel. */
+  readonly id: string;
+  readonly area: Area;
+  /** Shown if the list has no rows. */
+  readonly empty: string;
+}
+
+/** Builds a list pane without a selection. */
+export function sidePaneProps(
+  state: DashboardState,
+  list: List,
+  { id, area, failure, staleMs, empty }: SidePane,
+): Omit<ListPaneProps, 'title'> {
+  const notes = notesOf(list, area, failure, empty);
+  const { width, height: whole } = contentArea(area);
+  const height = whole - notes.length;
+  const from = clampScroll(wheelScrollOffset(state, id) ?? 0, list.ids.length, height - 1);
+  return {
+    area,
     staleMs,
     table: { list, from, width, height, cursor: 'none', hasHeader: true },
     notes,
@@ -111,10 +131,10 @@ function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
 }
 
 function partOf(state: DashboardState, view: ListView): Part {
-  // Events cannot be fetched until the nodes are known. Until then, the events pane shows the cluster poll's loading or
-  // error state.
-  if (view === 'nodes' || view === 'raft' || (view === 'events' && !state.cluster.latest))
-    return 'cluster';
+  // Events and clients cannot be fetched until the nodes are known. Until then, their panes show the cluster poll's
+  // loading or error state.
+  const awaitsNodes = (view === 'events' || view === 'clients') && !state.cluster.latest;
+  if (view === 'nodes' || view === 'raft' || awaitsNodes) return 'cluster';
   return view === 'locks' ? 'leases' : view;
 }
 
@@ -125,7 +145,7 @@ const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
   changes: 'no changes',
   leases: 'no leases visible to this user',
   locks: 'no locks or elections visible to this user',
-  sessions: 'no sessions visible to this user',
+  clients: 'no clients',
 };
 
 function emptyText(state: DashboardState, view: ListView, { total }: List): string {
@@ -162,7 +182,7 @@ function viewRemarks(
   width: number,
 ): readonly (string | false)[] {
   const leases = state.leases.latest?.value;
-  const { sessions = [], total = 0 } = state.sessions.latest?.value ?? {};
+  const clients = state.clients.latest?.value;
   switch (view) {
     case 'keys':
       return keysRemarks(state, width);
@@ -172,8 +192,8 @@ function viewRemarks(
       return leases?.hasMoreLeases ? [`first ${leases.leases.length}`] : [];
     case 'locks':
       return leases?.hasMoreLocks ? ['incomplete: too many leases to scan'] : [];
-    case 'sessions':
-      return [total > sessions.length && `last ${sessions.length} of ${total}`];
+    case 'clients':
+      return clients ? [...clientsRemarks(clients), clients.isMeasuring && 'measuring'] : [];
     default:
       return [];
   }

@@ -1,13 +1,12 @@
 import { Box, Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { formatAge, formatCount, formatShare } from '../../shared/text/quantity.ts';
+import { formatAge, formatCount, formatRate, formatShare } from '../../shared/text/quantity.ts';
 import { plain, type Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
 import { type List, plainList } from '../state/lists.ts';
 import {
   formatLatency,
-  formatRate,
   type KindSummary,
   type LoadSummary,
   loadSummary,

@@ -1,8 +1,10 @@
 import type { DashboardState, ListView, View } from '../state/state.ts';
+import type { ClientPane } from './client-props.ts';
 import { type Area, computeBands, detailArea, isWatching, isWideScreen, split } from './layout.ts';
 
 type PaneKind =
   | ListView
+  | ClientPane
   | 'load'
   | 'loadStrip'
   | 'preview'
@@ -14,7 +16,7 @@ type PaneKind =
   | 'findings';
 
 /** Views with enough columns to fill a wide screen. */
-const fullWidthViews: readonly View[] = ['changes', 'sessions'];
+const fullWidthViews: readonly View[] = ['changes', 'clients'];
 
 interface SizedPane {
   readonly kind: PaneKind;
@@ -29,13 +31,14 @@ export interface PlacedPane extends SizedPane {
 
 /** Lays out the panes in rows, top to bottom and left to right. Used for both rendering and mouse hit testing. */
 export function paneBands(state: DashboardState): readonly (readonly PlacedPane[])[] {
-  const { tabs, nodes, findings, strip, view, console } = computeBands(state);
+  const { tabs, nodes, findings, strip, view, selection, console } = computeBands(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
   const bands: readonly (readonly SizedPane[])[] = [
     nodes > 0 ? topPanes(state, band(nodes)) : [],
     findings > 0 ? [{ kind: 'findings', area: band(findings) }] : [],
     strip > 0 ? stripPanes(state, band(strip)) : [],
     view > 0 ? viewPanes(state, band(view)) : [],
+    selection > 0 ? clientPanes(band(selection)) : [],
     console > 0 ? [{ kind: 'console', area: band(console) }] : [],
   ];
   let next = 1 + tabs;
@@ -121,5 +124,13 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
   return [
     { kind: list, area: isWide ? wide : narrow },
     { kind: hasWatch ? 'changes' : sidePane, area: isWide ? narrow : wide },
+  ];
+}
+
+function clientPanes(area: Area): readonly SizedPane[] {
+  const [left, right] = split(area);
+  return [
+    { kind: 'hotKeys', area: left },
+    { kind: 'costly', area: right },
   ];
 }

@@ -2,6 +2,7 @@ import type { Item, LeaseInfo } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
+import { type LockTimes, queuedSince } from './lock-times.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {
@@ -19,7 +20,11 @@ const limits = {
  * Fetches the leases and finds the locks among their keys.
  * @returns the delay in milliseconds before the next poll.
  */
-export function pollLeases(context: SourceContext, signal: AbortSignal): Promise<number> {
+export function pollLeases(
+  context: SourceContext,
+  times: LockTimes,
+  signal: AbortSignal,
+): Promise<number> {
   const { client, updates } = context;
   return poll(context, 'leases', signal, async () => {
     const all = (await client.leases({ limit: limits.leasesMax, signal })).map(toLeaseRow);
@@ -31,12 +36,26 @@ export function pollLeases(context: SourceContext, signal: AbortSignal): Promise
     const names = new Set(
       inspected.flatMap(({ id, keys }) => keys.flatMap((key) => parseLockName(key, id) ?? [])),
     );
-    const locks: LockRow[] = [];
+    const queues = new Map<string, readonly Item[]>();
     // Read sequentially, because the server limits concurrent range reads per user.
-    for (const name of [...names].sort()) {
-      for (const row of await readQueue(client, name, signal))
-        locks.push({ ...row, lease: byId.get(row.leaseId) });
-    }
+    for (const name of [...names].sort()) queues.set(name, await readQueue(client, name, signal));
+    times.keepOnly(names);
+    const locks = await Promise.all(
+      [...queues].flatMap(([name, queue]) =>
+        queue.map(
+          async (item, place): Promise<LockRow> => ({
+            name,
+            key: item.key,
+            place,
+            leaseId: item.leaseId,
+            lease: byId.get(item.leaseId),
+            fencingToken: item.createRevision,
+            value: createPreview(item.value, limits.previewBytes),
+            since: place === 0 ? await times.heldSince(name, item, signal) : queuedSince(item),
+          }),
+        ),
+      ),
+    );
     const hasMoreLeases = all.length === limits.leasesMax;
     const hasMoreLocks = hasMoreLeases || small.length > inspected.length;
     const leases = { leases: [...byId.values()], locks, hasMoreLeases, hasMoreLocks };
@@ -44,16 +63,8 @@ export function pollLeases(context: SourceContext, signal: AbortSignal): Promise
   });
 }
 
-/** @returns how many milliseconds to wait before the next request. */
-export function pollSessions(context: SourceContext, signal: AbortSignal): Promise<number> {
-  return poll(context, 'sessions', signal, async () => {
-    const sessions = await context.client.sessions({ signal });
-    context.updates.add({ type: 'sessions', value: sessions }, 'now');
-  });
-}
-
-function toLeaseRow({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo): LeaseRow {
-  return { id, owner, ttlMs, expiresAtMs: Date.now() + (remainingMs ?? 0), keysCount, keys };
+function toLeaseRow({ remainingMs = 0, ...lease }: LeaseInfo): LeaseRow {
+  return { ...lease, expiresAtMs: Date.now() + remainingMs };
 }
 
 async function withKeys(
@@ -91,20 +102,11 @@ async function readQueue(
   client: SourceClient,
   name: string,
   signal: AbortSignal,
-): Promise<readonly Omit<LockRow, 'lease'>[]> {
+): Promise<readonly Item[]> {
   const { entries } = await client.range(
     { prefix: `${name}/` },
     { limit: limits.queueMax, signal },
   );
   const items: readonly Item[] = entries.filter((entry) => entry.type === 'item');
-  return items
-    .toSorted((left, right) => left.createRevision - right.createRevision)
-    .map(({ key, createRevision, leaseId, value }, place) => ({
-      name,
-      key,
-      place,
-      leaseId,
-      fencingToken: createRevision,
-      value: createPreview(value, limits.previewBytes),
-    }));
+  return items.toSorted((left, right) => left.createRevision - right.createRevision);
 }

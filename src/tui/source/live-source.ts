@@ -7,11 +7,13 @@ import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
 import { ChangeWatch } from './change-watch.ts';
+import { ClientStreams } from './client-streams.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
-import { pollLeases, pollSessions } from './lease-polls.ts';
+import { pollLeases } from './lease-polls.ts';
 import { loadDiff } from './load-diff.ts';
+import { LockTimes } from './lock-times.ts';
 import { NodeStreams } from './node-streams.ts';
 import { PageCache } from './page-cache.ts';
 import { Polling } from './polling.ts';
@@ -169,8 +171,14 @@ export class LiveSource {
     if (wanted.keys !== undefined) this.#keysPane?.setQuery(wanted.keys);
     this.#syncPane('folder', wanted.folder, (folder) => [followFolder(context, folder)]);
     this.#syncPane('raft', wanted.raft, () => [(own) => pollRaftLog(context, own)]);
-    this.#syncPane('leases', wanted.leases, () => [(own) => pollLeases(context, own)]);
-    this.#syncPane('sessions', wanted.sessions, () => [(own) => pollSessions(context, own)]);
+    this.#syncPane('leases', wanted.leases, () => {
+      const times = new LockTimes(context.client);
+      return [(own) => pollLeases(context, times, own)];
+    });
+    this.#syncPane('clients', wanted.clients, (nodes) => {
+      const streams = new ClientStreams(context, nodes);
+      return nodes.map((node) => (own) => streams.follow(node, own));
+    });
     this.#syncPane('nodeDetail', wanted.nodeDetail, (id) => [
       (own) => pollNodeInfo(context, id, own),
     ]);

@@ -105,8 +105,8 @@ function toLoadBucket(bucket: mokv.v1.StatsBucket): LoadBucket {
 }
 
 function toOperationLoad(operation: mokv.v1.IOperationStats): OperationLoad | undefined {
-  const { count, errors, p50Us, p99Us, maxUs } = new mokv.v1.OperationStats(operation);
+  const { count, errors, refused, p50Us, p99Us, maxUs } = new mokv.v1.OperationStats(operation);
   const kind = operationKinds.find((one: OperationKind) => one === operation.kind);
   if (kind === undefined || !count) return undefined;
-  return { kind, count, errors, p50Us, p99Us, maxUs };
+  return { kind, count, errors, refused: refused ?? undefined, p50Us, p99Us, maxUs };
 }

@@ -24,11 +24,11 @@ export interface SourceContext {
 /** The part of the client that the dashboard uses. */
 export type SourceClient = Pick<
   KvClient,
-  'range' | 'count' | 'watch' | 'history' | 'get' | 'leases' | 'sessions'
+  'range' | 'count' | 'watch' | 'history' | 'get' | 'leases'
 > & {
   readonly cluster: Pick<
     ClusterClient,
-    'status' | 'statusAt' | 'leaderStatus' | 'events' | 'stats' | 'raftLog' | 'nodeInfo'
+    'status' | 'statusAt' | 'leaderStatus' | 'events' | 'stats' | 'clients' | 'raftLog' | 'nodeInfo'
   >;
   readonly gossip: Pick<GossipClient, 'members'>;
   readonly access: Pick<AccessClient, 'whoAmI'>;

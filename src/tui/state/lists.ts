@@ -1,6 +1,7 @@
 import { changeColumns, changeId } from '../lists/changes.ts';
+import { clientColumns } from '../lists/clients.ts';
 import { type KeyEntry, type KeysPage, keyColumns, nameOf } from '../lists/keys.ts';
-import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
+import { leaseColumns, lockColumns } from '../lists/leases.ts';
 import { paneColumns } from '../lists/nodes.ts';
 import { logColumns, peerColumns } from '../lists/peers.ts';
 import {
@@ -44,15 +45,19 @@ export function buildList(state: DashboardState, view: ListView): List {
   const cluster = shownCluster(state);
   const nowMs = shownAtMs(state);
   const { leases, locks } = state.leases.latest?.value ?? {};
+  const clients = state.clients.latest?.value;
   const list = <Row>(
     rows: readonly Row[] | undefined,
     columns: readonly Column<Row>[],
     idOf: (row: Row) => string,
+    sum?: Row,
   ): List => {
     const { sort } = state.ui.lists[view];
     // Keys are already filtered by the server.
     const filter = view === 'keys' ? '' : state.ui.lists[view].filter;
-    const listed = sortRows(filterRows(rows ?? [], columns, filter), columns, sort);
+    const sorted = sortRows(filterRows(rows ?? [], columns, filter), columns, sort);
+    // The sum stays on top, unless a filter would make it the sum of rows that are not shown.
+    const listed = sum === undefined || filter !== '' ? sorted : [sum, ...sorted];
     const ids = listed.map(idOf);
     return {
       ...plainList(state, listed, withFilterHighlight(columns, filter, state.setup.charset)),
@@ -88,12 +93,8 @@ export function buildList(state: DashboardState, view: ListView): List {
       return list(leases, leaseColumns(nowMs), ({ id }) => `${id}`);
     case 'locks':
       return list(locks, lockColumns(nowMs, showsValues(state)), ({ key }) => key);
-    case 'sessions':
-      return list(
-        state.sessions.latest?.value.sessions,
-        sessionColumns,
-        ({ user, client }) => `${user} ${client}`,
-      );
+    case 'clients':
+      return list(clients?.rows, clientColumns, ({ id }) => id, clients?.total);
   }
 }
 

@@ -93,6 +93,14 @@ describe('loadSummary', () => {
     expect(after?.all).toMatchObject({ errorShare: 0.5, recentErrorShare: 0 });
   });
 
+  it('counts requests that were denied or given up on as failures, but not as cluster errors', () => {
+    const state = stateWith({ n1: [bucket(999, sets(50, { refused: 40 }))] });
+    expect(loadSummary(state, undefined, 60)).toMatchObject({
+      failures: { perSecond: 40 },
+      all: { perSecond: 10, errorShare: 0 },
+    });
+  });
+
   it('covers only the given node', () => {
     const state = stateWith({ n1: [bucket(999, sets(5))], n2: [bucket(999, sets(7))] });
     expect(loadSummary(state, 'n2', 1)?.all.perSecond).toBe(7);

@@ -1,4 +1,4 @@
-import { formatCount, formatMicros } from '../../shared/text/quantity.ts';
+import { formatMicros } from '../../shared/text/quantity.ts';
 import {
   type LoadBucket,
   type OperationKind,
@@ -29,7 +29,7 @@ export interface LoadSummary {
   readonly keysWritten: Throughput;
   /** Get and range operations. */
   readonly reads: Throughput;
-  /** Operations that failed with a cluster error. No other rate or count includes them. */
+  /** Operations that failed, whatever the cause. No other rate or count includes them. */
   readonly failures: Throughput;
   /** Operations per second, oldest first. Undefined for seconds without data. */
   readonly counts: readonly (number | undefined)[];
@@ -59,7 +59,7 @@ export interface Rates {
   readonly p50Us: number;
   readonly p99Us: number;
   readonly maxUs: number;
-  /** The fraction of requests that failed, from 0 to 1. */
+  /** The fraction of requests that failed with a cluster error, from 0 to 1. */
   readonly errorShare: number;
   readonly recentErrorShare: number;
 }
@@ -99,9 +99,7 @@ export function loadSummary(
     writes: ratesOf(bySecond, writeKinds),
     keysWritten: throughputOf(bySecond, (one) => one.keysWritten ?? countOf(one, writeKinds)),
     reads: throughputOf(bySecond, (one) => countOf(one, ['get', 'range'])),
-    failures: throughputOf(bySecond, (one) =>
-      sum(operationsOf([one], requestKinds), ({ errors }) => errors),
-    ),
+    failures: throughputOf(bySecond, (one) => sum(operationsOf([one], requestKinds), failuresOf)),
     p99sUs: bySecond.map((buckets) =>
       buckets.length === 0
         ? undefined
@@ -147,7 +145,11 @@ function operationsOf(
 }
 
 function countOf(bucket: LoadBucket, kinds: readonly OperationKind[]): number {
-  return sum(operationsOf([bucket], kinds), ({ count, errors }) => count - errors);
+  return sum(operationsOf([bucket], kinds), (one) => one.count - failuresOf(one));
+}
+
+function failuresOf({ errors, refused = 0 }: OperationLoad): number {
+  return errors + refused;
 }
 
 function throughputOf(
@@ -186,11 +188,6 @@ function errorShareOf(loads: readonly OperationLoad[]): number {
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
   return items.reduce((total, item) => total + numberOf(item), 0);
-}
-
-/** Shows small nonzero rates as "<1" instead of rounding them to 0. */
-export function formatRate(perSecond: number): string {
-  return perSecond > 0 && perSecond < 1 ? '<1' : formatCount(perSecond);
 }
 
 /** Formats a latency in microseconds. Zero means no data and is shown as "-". */

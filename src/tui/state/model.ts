@@ -1,9 +1,10 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Finding } from '../../client/health/finding.ts';
-import type { Author, SessionsResult } from '../../client/kv-api.ts';
+import type { Author } from '../../client/kv-api.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { WatchedChanges } from '../lists/changes.ts';
+import type { Clients } from '../lists/clients.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeyEntry, KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
@@ -31,7 +32,7 @@ export interface Parts {
   >;
   readonly changes: WatchedChanges;
   readonly leases: Leases;
-  readonly sessions: SessionsResult;
+  readonly clients: Clients;
   /** Details of the node or key open in `ui.detail`. */
   readonly nodeDetail: { readonly id: string; readonly info: mokv.v1.NodeInfoResponse };
   readonly keyDetail: KeyDetail;
@@ -129,7 +130,10 @@ export type OperationKind = (typeof operationKinds)[number];
 export interface OperationLoad {
   readonly kind: OperationKind;
   readonly count: number;
+  /** Operations that failed with a cluster error. */
   readonly errors: number;
+  /** Operations that failed because of their client, or that it gave up on. Nodes of 0.4 and earlier do not report it. */
+  readonly refused?: number | undefined;
   readonly p50Us: number;
   readonly p99Us: number;
   readonly maxUs: number;

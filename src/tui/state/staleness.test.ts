@@ -15,13 +15,13 @@ function clusterAt(atMs: number, leaderId: string | undefined): Update {
 
 it('dates watched data from the start of an outage, and polled data from its last response', () => {
   const read = arrive(exampleDashboard({ size: { columns: 80, rows: 24 } }), exampleNowMs, [
-    { type: 'sessions', value: { sessions: [], total: 0 } },
+    { type: 'leases', value: { leases: [], locks: [], hasMoreLeases: false, hasMoreLocks: false } },
   ]);
   const [healthyMs, lostMs] = [exampleNowMs + 50_000, exampleNowMs + 53_000];
   const healthy = arrive(read, healthyMs, [clusterAt(healthyMs, 'n1')]);
   const lost = arrive(healthy, lostMs, [clusterAt(lostMs, undefined)]);
   expect(staleAgeMs(healthy, 'keys')).toBeUndefined();
   expect(staleAgeMs(lost, 'keys')).toBe(3000);
-  expect(staleAgeMs(lost, 'sessions')).toBe(53_000);
+  expect(staleAgeMs(lost, 'leases')).toBe(53_000);
   expect(staleAgeMs(lost, 'events')).toBeUndefined();
 });

@@ -3,7 +3,13 @@ import type { Part } from './model.ts';
 import type { DashboardState } from './state.ts';
 
 /** Resources that each node reports locally, so they stay up to date without a quorum. */
-const nodeLocalParts: ReadonlySet<Part> = new Set(['cluster', 'load', 'events', 'nodeDetail']);
+const nodeLocalParts: ReadonlySet<Part> = new Set([
+  'cluster',
+  'load',
+  'events',
+  'clients',
+  'nodeDetail',
+]);
 
 /** Returns the reason that the cluster cannot serve linearizable reads, or undefined if there is no outage. */
 export function outageOf({

@@ -60,7 +60,7 @@ export const views = [
   'changes',
   'leases',
   'locks',
-  'sessions',
+  'clients',
 ] as const;
 export type View = (typeof views)[number];
 
@@ -248,6 +248,7 @@ export function initialState({
   intervalMs,
   writes,
   mouse = 'on',
+  view = setup.host === 'dev' ? 'nodes' : 'keys',
   size = { columns: 80, rows: 24 },
 }: {
   readonly setup: Setup;
@@ -255,6 +256,7 @@ export function initialState({
   readonly intervalMs: number;
   readonly writes: UiState['writes'];
   readonly mouse?: UiState['mouse'];
+  readonly view?: View | undefined;
   readonly size?: UiState['size'];
 }): DashboardState {
   return {
@@ -272,12 +274,12 @@ export function initialState({
     raft: emptyResource,
     changes: emptyResource,
     leases: emptyResource,
-    sessions: emptyResource,
+    clients: emptyResource,
     nodeDetail: emptyResource,
     keyDetail: emptyResource,
     diff: emptyResource,
     ui: {
-      view: setup.host === 'dev' ? 'nodes' : 'keys',
+      view,
       size,
       intervalMs,
       writes,
@@ -291,7 +293,7 @@ export function initialState({
         changes: plainList,
         leases: plainList,
         locks: plainList,
-        sessions: plainList,
+        clients: plainList,
       },
       keys: {
         prefix: '',

@@ -321,7 +321,7 @@ describe('panes', () => {
   });
 
   it('cycle with Tab, and the interval stops at its limits', () => {
-    expect(played(state, { type: 'viewStepped', by: -1 }).ui.view).toBe('sessions');
+    expect(played(state, { type: 'viewStepped', by: -1 }).ui.view).toBe('clients');
     const slow = played(state, ...Array(9).fill({ type: 'intervalChanged', by: 1 }));
     expect(slow.ui.intervalMs).toBe(60_000);
     const fast = played(slow, ...Array(9).fill({ type: 'intervalChanged', by: -1 }));

@@ -1,6 +1,7 @@
 import type { Consistency } from '../../client/kv-api.ts';
 import type { WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
+import type { NodeRow } from '../lists/nodes.ts';
 import { selectedEntry } from './lists.ts';
 import { keysQuery, openChange } from './selectors.ts';
 import { consistencyOf } from './staleness.ts';
@@ -13,7 +14,8 @@ export interface Subscriptions {
   readonly raft?: boolean;
   readonly changes?: WatchQuery | undefined;
   readonly leases?: boolean;
-  readonly sessions?: boolean;
+  /** The nodes to ask about their clients. */
+  readonly clients?: readonly Pick<NodeRow, 'id' | 'addr'>[] | undefined;
   readonly nodeDetail?: string | undefined;
   readonly keyDetail?: string | undefined;
   readonly diff?: OpenChange | undefined;
@@ -23,8 +25,12 @@ export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values
   readonly consistency: Consistency;
 }
 
-/** Used for plain-text output, which has no panes. */
-export const noSubscriptions: Subscriptions = {};
+/** The subscriptions of plain-text output, which can show only the summary or the clients. */
+export function textSubscriptionsOf({ ui, cluster }: DashboardState): Subscriptions {
+  const nodes = ui.view === 'clients' ? cluster.latest?.value.nodes : undefined;
+  const members = nodes?.map(({ id, addr }) => ({ id, addr }));
+  return { clients: members?.sort((one, other) => (one.id < other.id ? -1 : 1)) };
+}
 
 /** Whether the terminal is large enough to show the load and events panes alongside the main view. */
 export function isLargeScreen({ columns, rows }: DashboardState['ui']['size']): boolean {
@@ -54,7 +60,7 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
     raft: view === 'raft',
     changes: watch && { prefix, fromRevision, since },
     leases: view === 'leases' || view === 'locks',
-    sessions: view === 'sessions',
+    ...textSubscriptionsOf(state),
     nodeDetail: detail?.type === 'node' ? detail.id : undefined,
     keyDetail: detail?.type === 'key' ? detail.key : undefined,
     diff: openChange(state),

@@ -1,16 +1,16 @@
 import { findingRecord } from '../../client/health/assess.ts';
 import { formatCount, formatShare } from '../../shared/text/quantity.ts';
-import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
 import { eventColumns } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { nodeColumns } from '../lists/nodes.ts';
-import { type Column, cellGap, fitTable, joinCells } from '../lists/table.ts';
+import { tableLines } from '../lists/table.ts';
 import { formatLatency, loadSummary, type Rates } from '../state/load-summary.ts';
 import type { ClusterState, Resource } from '../state/model.ts';
 import { isHealthy, shownCluster, shownEvents } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { failureText, pageHeader } from '../state/status-text.ts';
+import { clientsRecord, clientsText } from './clients-page.ts';
 
 const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 
@@ -20,26 +20,26 @@ export function snapshotText(
   width: number,
   isTerminal = false,
 ): readonly string[] {
+  if (state.ui.view === 'clients')
+    return [pageHeader(state, width), '', ...clientsText(state, width), ''];
   const cluster = shownCluster(state);
   const { charset } = state.setup;
   const promotions = cluster?.findings.filter(({ code }) => code === 'awaiting-promotion') ?? [];
-  const tableLines = <Row>(all: readonly Row[], columns: readonly Column<Row>[]): string[] => {
-    const { header, rows } = fitTable(columns, { rows: all, width, charset, wide: false });
-    return all.length === 0
-      ? []
-      : [header.join(cellGap).trimEnd(), ...rows.map(joinCells).map(textOf)];
-  };
   return [
     pageHeader(state, width),
     '',
     ...tableLines(
-      cluster?.nodes ?? [],
       nodeColumns({
         connectedId: cluster?.connectedId,
         commitIndex: cluster?.commitIndex ?? 0,
         nowMs: state.nowMs,
         charset,
       }),
+      {
+        rows: cluster?.nodes ?? [],
+        width,
+        charset,
+      },
     ),
     ...new Set(promotions.map(({ what }) => printable(what, charset))),
     ...failureLines(state, 'cluster'),
@@ -47,7 +47,11 @@ export function snapshotText(
     ...loadLines(state),
     ...failureLines(state, 'load'),
     '',
-    ...tableLines(shownEvents(state).slice(0, limits.eventsMax), eventColumns(isTerminal)),
+    ...tableLines(eventColumns(isTerminal), {
+      rows: shownEvents(state).slice(0, limits.eventsMax),
+      width,
+      charset,
+    }),
     ...failureLines(state, 'events'),
     ...(cluster === undefined || cluster.alarms.length === 0
       ? []
@@ -80,7 +84,9 @@ function ratesText({ perSecond, p50Us, p99Us, maxUs, errorShare }: Rates): strin
 
 /** Returns the state for JSON output. `cluster` is null before the first response. */
 export function snapshotRecord(state: DashboardState): object {
-  const { connection, nowMs } = state;
+  const { connection, nowMs, ui } = state;
+  const clients =
+    ui.view === 'clients' && state.clients.failure === undefined && state.clients.latest?.value;
   const cluster = shownCluster(state);
   return {
     time_ms: nowMs,
@@ -101,6 +107,7 @@ export function snapshotRecord(state: DashboardState): object {
         cause: cause ?? null,
       })),
     denied: (['cluster', 'load', 'events'] as const).filter((part) => isDenied(state[part])),
+    ...(clients && clientsRecord(clients)),
   };
 }
 

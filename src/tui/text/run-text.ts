@@ -1,5 +1,6 @@
 import { onAbort } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
+import { clientReportMs } from '../../shared/cluster/client-load.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { Polling } from '../source/polling.ts';
@@ -47,6 +48,15 @@ export async function awaitFirstResponse(
   return true;
 }
 
+/** Waits until every node has reported its clients' rates or failed, for at most a few intervals. */
+export async function awaitClients(options: Pick<TextOptions, 'store' | 'signal'>): Promise<void> {
+  await whenState(
+    options,
+    3 * clientReportMs,
+    ({ clients }) => clients.failure !== undefined || clients.latest?.value.isMeasuring === false,
+  );
+}
+
 /** Prints a single snapshot. */
 export async function printOnce(options: TextOptions, columns: number): Promise<void> {
   const state = options.store.getState();
@@ -60,7 +70,11 @@ export async function printOnce(options: TextOptions, columns: number): Promise<
 /** Prints one line per interval until `count` lines are printed or the signal aborts. */
 export async function printBatch(
   options: TextOptions,
-  { count, header }: { readonly count: number; readonly header: 'shown' | 'hidden' },
+  {
+    count,
+    header,
+    columns,
+  }: { readonly count: number; readonly header: 'shown' | 'hidden'; readonly columns: number },
 ): Promise<void> {
   const { store, signal, format, print } = options;
   const polling = new Polling();
@@ -68,8 +82,8 @@ export async function printBatch(
     if (line > 0) await polling.pause(store.getState().ui.intervalMs, signal);
     if (signal.aborted) return;
     const state = store.getState();
-    if (format === 'json') {
-      await print(`${jsonText(snapshotRecord(state))}\n`);
+    if (format === 'json' || state.ui.view === 'clients') {
+      await printOnce(options, columns);
       continue;
     }
     if (header === 'shown' && line % headerEvery === 0) await print(`${statHeader()}\n`);

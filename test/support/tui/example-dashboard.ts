@@ -9,6 +9,7 @@ import type { ClusterState, LoadBucket } from '../../../src/tui/state/model.ts';
 import { type DashboardState, initialState, type Setup } from '../../../src/tui/state/state.ts';
 import { reduce } from '../../../src/tui/state/store.ts';
 import { subscriptionsOf } from '../../../src/tui/state/subscriptions.ts';
+import { exampleClients } from './example-clients.ts';
 
 /** 12:04:00 in UTC. */
 export const exampleNowMs = Date.UTC(2026, 2, 14, 12, 4, 0);
@@ -221,6 +222,7 @@ const exampleEvents: readonly EventRow[] = [
 ];
 
 const exampleLease = {
+  holder: { address: '10.0.3.7:53122', program: 'mokv lock' },
   id: 7,
   owner: 'batch',
   ttlMs: 60_000,
@@ -294,6 +296,7 @@ export const exampleDetails: readonly Update[] = [
           leaseId: 7,
           lease: exampleLease,
           value: previewOf('n1'),
+          since: { atMs: exampleNowMs - 192_000, isExact: true },
         },
         {
           name: 'job',
@@ -303,19 +306,14 @@ export const exampleDetails: readonly Update[] = [
           leaseId: 9,
           lease: undefined,
           value: previewOf(''),
+          since: undefined,
         },
       ],
       hasMoreLeases: false,
       hasMoreLocks: false,
     },
   },
-  {
-    type: 'sessions',
-    value: {
-      sessions: [{ user: 'batch', client: 'c-1', lastSequence: 412, answers: 2, idleMs: 3000 }],
-      total: 1,
-    },
-  },
+  { type: 'clients', value: exampleClients(exampleNowMs) },
   {
     type: 'nodeDetail',
     value: {

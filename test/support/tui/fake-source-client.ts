@@ -60,6 +60,7 @@ export class FakeSourceClient implements SourceClient {
   readonly failures = new Map<string, Failure>();
   readonly load = new Map<string, FakeFeed<mokv.v1.StatsBucket>>();
   readonly eventFeeds = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
+  readonly clientFeeds = new Map<string, FakeFeed<mokv.v1.ClientsReport>>();
   readonly watched = new FakeFeed<WatchMessage>();
   /** The connection listeners of every watch started so far. */
   readonly contacts: ContactListeners[] = [];
@@ -83,6 +84,7 @@ export class FakeSourceClient implements SourceClient {
     for (const id of ids) {
       this.load.set(id, new FakeFeed());
       this.eventFeeds.set(id, new FakeFeed());
+      this.clientFeeds.set(id, new FakeFeed());
       this.statuses.set(id, { nodeId: id, ...clusterStatus, role: 'follower' });
     }
     this.statuses.set('n1', { ...this.statuses.get('n1'), role: 'leader', peers: examplePeers });
@@ -124,6 +126,8 @@ export class FakeSourceClient implements SourceClient {
       this.#stream('events', idOf(at), this.eventFeeds.get(idOf(at)), signal),
     stats: ({ seconds } = {}, { at, signal } = {}) =>
       this.#stream('stats', `${idOf(at)} ${seconds}`, this.load.get(idOf(at)), signal),
+    clients: ({ at, signal } = {}) =>
+      this.#stream('clients', idOf(at), this.clientFeeds.get(idOf(at)), signal),
     raftLog: async (count, { at, ...call } = {}) => {
       await this.#answer('raftLog', `${idOf(at)} ${count}`, call);
       const entries = [{ index: 9, term: 2, type: 'command', bytes: 12, commands: 1 }];
@@ -214,8 +218,6 @@ export class FakeSourceClient implements SourceClient {
     return this.granted.map((lease) => ({ ...lease, keys: [] }));
   }
 
-  readonly sessions = unexpected;
-
   /** Sets a key without notifying watches. */
   put(key: string, text: string, modRevision = 1): Item {
     const value = new TextEncoder().encode(text);
@@ -246,11 +248,6 @@ export class FakeSourceClient implements SourceClient {
       this.openStreams -= 1;
     }
   }
-}
-
-/** A stub for calls that are only tested against a real cluster. */
-function unexpected(): never {
-  throw new Error('the fake cluster has no such call');
 }
 
 const examplePeers = ['n2', 'n3'].map((id) => ({

@@ -1,7 +1,8 @@
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 
 /** The schema of `snapshotRecord` in tui/text/page.ts. */
-export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: SchemaParts) {
+export function dashboardSchema(parts: SchemaParts) {
+  const { z, findingsSchema, stateSchema, unixMs } = parts;
   const rates = {
     per_second: z.number().describe('rate of successes over the last 5 seconds'),
     p50_us: z.number(),
@@ -32,14 +33,6 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
     drained: z.boolean().nullable(),
     state: stateSchema,
     problem: z.string().nullable(),
-  });
-
-  const event = z.object({
-    time_ms: unixMs,
-    seen_by: z.array(z.string()),
-    type: z.string(),
-    text: z.string(),
-    cause: z.string().nullable(),
   });
 
   return z.object({
@@ -77,9 +70,86 @@ export function dashboardSchema({ z, findingsSchema, stateSchema, unixMs }: Sche
       })
       .nullable()
       .describe('aggregated across all nodes'),
-    events: z.array(event).describe('newest first, at most 15'),
+    events: z.array(eventSchema(parts)).describe('newest first, at most 15'),
     denied: z
       .array(z.enum(['cluster', 'load', 'events']))
       .describe('sections that you do not have permission to view'),
+    ...clientsFields(parts),
   });
+}
+
+function eventSchema({ z, unixMs }: SchemaParts) {
+  return z.object({
+    time_ms: unixMs,
+    seen_by: z.array(z.string()),
+    type: z.string(),
+    text: z.string(),
+    cause: z.string().nullable(),
+  });
+}
+
+/** The fields of `clientsRecord` in tui/text/clients-page.ts. */
+function clientsFields({ z, unixMs }: SchemaParts) {
+  const name = {
+    user: z
+      .string()
+      .nullable()
+      .describe('empty if not authenticated; null for the clients not listed separately'),
+    address: z.string().nullable(),
+    program: z.string().nullable().describe('the User-Agent, which the client chooses'),
+  };
+  const keys = {
+    operation: z.string(),
+    kind: z.enum(['key', 'prefix', 'range', 'hidden']),
+    start: z
+      .string()
+      .nullable()
+      .describe('the key, prefix or first key; null if you may not read it'),
+    end: z.string().nullable().describe('the exclusive end of a range'),
+  };
+  const hotKeys = z.array(
+    z.object({
+      ...keys,
+      per_second: z.number().nullable(),
+      open_watches: z.int().nullable(),
+      estimated: z.boolean().describe('whether the number comes from a sample'),
+    }),
+  );
+  const client = z.object({
+    ...name,
+    apis: z.array(z.string()),
+    connections: z.int(),
+    busiest_connection: z.string().nullable().describe('its address and port'),
+    requests_per_second: z.number().nullable(),
+    errors_per_second: z.number().nullable(),
+    received_bytes_per_second: z.number().nullable(),
+    sent_bytes_per_second: z.number().nullable(),
+    p99_us: z.number().nullable().describe('rounded up by at most 9%'),
+    watches: z.int(),
+    leases: z.int(),
+    hot_keys: hotKeys,
+  });
+  const request = z.object({
+    ...name,
+    node: z.string(),
+    method: z.string(),
+    keys: z.object(keys).nullable(),
+    count: z.int(),
+    max_us: z.number(),
+    max_bytes: z.number(),
+    time_ms: unixMs.describe('when the latest one ended'),
+  });
+  return {
+    clients: z
+      .array(client)
+      .optional()
+      .describe('highest load first; only with --view clients, like the fields below'),
+    hot_keys: hotKeys.optional(),
+    slow_requests: z.array(request).optional().describe('at least 100 ms or 128 KiB, newest first'),
+    missing_nodes: z
+      .array(z.object({ id: z.string(), reason: z.string() }))
+      .optional()
+      .describe('nodes whose clients are not included'),
+    unattributed_leases: z.int().optional().describe('leases whose holder is not known yet'),
+  };
 }

@@ -8,10 +8,11 @@ import { escapeLine } from '../../../terminal/escape-control.ts';
 import { plain } from '../../../terminal/styled-text.ts';
 import { LiveSource } from '../../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../../tui/state/selectors.ts';
-import { initialState } from '../../../tui/state/state.ts';
+import { initialState, views } from '../../../tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../../tui/state/store.ts';
-import { noSubscriptions, subscriptionsOf } from '../../../tui/state/subscriptions.ts';
+import { subscriptionsOf, textSubscriptionsOf } from '../../../tui/state/subscriptions.ts';
 import {
+  awaitClients,
   awaitFirstResponse,
   printBatch,
   printChanges,
@@ -40,6 +41,7 @@ const flags = [
     'batch',
     'count',
   ]),
+  flag('--view <name>', 'open this view; only clients can also be printed').choices(views),
   flag('--write', 'start in write mode (W), which enables shortcuts that make changes'),
   flag('--read-only', 'disallow all changes, including typed commands').conflicts('write'),
   flag('--ascii', 'draw with ASCII only'),
@@ -51,6 +53,7 @@ export const command = defineCommand({
   examples: [
     'mokv top',
     'mokv top --once',
+    'mokv top --once --view clients',
     'mokv top -b -n 10 -d 5',
     'mokv top -o json | jq .nodes',
     'mokv top --check || page-oncall',
@@ -84,6 +87,12 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
     environment: run.environment,
     isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
   });
+  const { view = 'clients' } = run.options;
+  if (mode !== 'screen' && view !== 'clients') {
+    throw new MokvError('USAGE', `the ${view} view needs the interactive dashboard`, {
+      hint: 'omit --view to print the summary, or use --view clients',
+    });
+  }
   if (mode === 'screen') run.expiry?.defer();
   // Load Ink before polling starts, because loading blocks the event loop. On a busy machine, in-flight polls would
   // time out and show healthy nodes as down.
@@ -95,7 +104,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
     const source = new LiveSource({
       client,
       store,
-      subscriptionsOf: mode === 'screen' ? subscriptionsOf : () => noSubscriptions,
+      subscriptionsOf: mode === 'screen' ? subscriptionsOf : textSubscriptionsOf,
     });
     const polling = source.run(signal);
     const showing = show(run, mode, { store, source, signal });
@@ -133,6 +142,7 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
       },
       nowMs: Date.now(),
       intervalMs: options.interval,
+      view: options.view,
       mouse: options.mouse === false ? 'off' : 'on',
       writes: options.readOnly ? 'forbidden' : options.write ? 'on' : 'off',
     }),
@@ -156,9 +166,11 @@ async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard)
     print: (chunk) => write(run.stdout, chunk),
   };
   await waitForFirstResponse(text, timeout);
-  if (mode === 'once') return printOnce(text, run.stdout.columns ?? defaultColumns);
+  if (run.options.view === 'clients') await waitForClients(text);
+  const columns = run.stdout.columns ?? defaultColumns;
+  if (mode === 'once') return printOnce(text, columns);
   if (mode === 'changes') return printChanges(text);
-  return printBatch(text, { count, header: quiet ? 'hidden' : 'shown' });
+  return printBatch(text, { count, columns, header: quiet ? 'hidden' : 'shown' });
 }
 
 /** Waits for the first response. Rejects on timeout or if permission is denied. */
@@ -168,6 +180,14 @@ async function waitForFirstResponse(text: TextOptions, timeoutMs: number): Promi
   if (failure?.type === 'denied' && latest === undefined) {
     throw new MokvError('PERMISSION_DENIED', failure.message);
   }
+}
+
+/** Waits for the clients' rates. Rejects if no node reports them. */
+async function waitForClients(text: TextOptions): Promise<void> {
+  await awaitClients(text);
+  const { failure, latest } = text.store.getState().clients;
+  if (failure !== undefined) throw failure.cause;
+  if (latest === undefined && !text.signal.aborted) throw unreachableError(text.store);
 }
 
 /** Width of piped output, enough to show every column. */
@@ -224,12 +244,12 @@ interface Terminal {
 }
 
 export function topMode(
-  { once, check, batch, count, output }: Partial<OptionsOf<typeof flags>> & OutputOptions,
+  { once, check, batch, count, output, view }: Partial<OptionsOf<typeof flags>> & OutputOptions,
   { environment, isTerminal }: Terminal,
 ): TopMode {
   if (once || check) return 'once';
   if (batch || count !== undefined || isJson(output)) return 'batch';
-  if (environment.screenReader === 'true') return 'changes';
+  if (environment.screenReader === 'true') return view === 'clients' ? 'once' : 'changes';
   return environment.term === 'dumb' || !isTerminal() ? 'batch' : 'screen';
 }
 

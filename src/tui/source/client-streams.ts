@@ -1,0 +1,89 @@
+import { clientReportMs } from '../../shared/cluster/client-load.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
+import type { Subscriptions } from '../state/subscriptions.ts';
+import { afterFailure, retryMs, type SourceContext, toFailure } from './source-context.ts';
+import { type NodeReports, sumReports } from './sum-reports.ts';
+
+const limits = {
+  /** Rates are averaged over this many reports. */
+  reportsMax: 3,
+  /** A node that has been silent for this long, such as a paused one, is left out. */
+  silentMs: 2.5 * clientReportMs,
+  /** An older node logs each attempt, and changes only when it is upgraded. */
+  unsupportedRetryMs: 30_000,
+} as const;
+
+type Nodes = NonNullable<Subscriptions['clients']>;
+
+/** Streams every node's client reports, and publishes their sum. */
+export class ClientStreams {
+  readonly #context: SourceContext;
+  readonly #nodes: Nodes;
+  readonly #startedAtMs = Date.now();
+  readonly #reports = new Map<string, NodeReports>();
+  readonly #failures = new Map<string, { readonly count: number; readonly reason: string }>();
+
+  constructor(context: SourceContext, nodes: Nodes) {
+    this.#context = context;
+    this.#nodes = nodes;
+  }
+
+  /** @returns how many milliseconds to wait before the next attempt. */
+  async follow({ id, addr }: Nodes[number], signal: AbortSignal): Promise<number> {
+    try {
+      if (addr === undefined) throw new MokvError('UNAVAILABLE', `no known address for ${id}`);
+      const call = { at: parseEndpoint(addr), signal };
+      for await (const report of this.#context.client.cluster.clients(call)) {
+        const reports = [...(this.#reports.get(id) ?? []), { report, receivedAtMs: Date.now() }];
+        this.#reports.set(id, reports.slice(-limits.reportsMax));
+        this.#failures.delete(id);
+        this.#publish();
+      }
+      return retryMs(1);
+    } catch (error) {
+      return signal.aborted ? 0 : this.#onFailure(id, error, signal);
+    }
+  }
+
+  async #onFailure(id: string, error: unknown, signal: AbortSignal): Promise<number> {
+    const isDenied = toFailure(error).type === 'denied';
+    const isOlder = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
+    const reason = isOlder ? 'older version' : isDenied ? 'permission denied' : 'unreachable';
+    const failures = (this.#failures.get(id)?.count ?? 0) + 1;
+    this.#failures.set(id, { count: failures, reason });
+    this.#reports.delete(id);
+    const isTotal = this.#failures.size === this.#nodes.length;
+    if (!isTotal) this.#publish();
+    const cause = isOlder ? olderNodeError(id) : error;
+    const waitMs =
+      isTotal || isDenied
+        ? await afterFailure(this.#context, 'clients', { error: cause, failures }, signal)
+        : retryMs(failures);
+    return isOlder ? limits.unsupportedRetryMs : waitMs;
+  }
+
+  #publish(): void {
+    const isSilent = (id: string): boolean =>
+      Date.now() - (this.#reports.get(id)?.at(-1)?.receivedAtMs ?? this.#startedAtMs) >
+      limits.silentMs;
+    const missing = this.#nodes.flatMap(({ id }) => {
+      const reason = this.#failures.get(id)?.reason ?? (isSilent(id) && 'no response');
+      return reason ? [{ id, reason }] : [];
+    });
+    const live = this.#nodes.filter(({ id }) => !missing.some((node) => node.id === id));
+    const reports = new Map([...this.#reports].filter(([id]) => !isSilent(id)));
+    if (reports.size === 0) return;
+    const isMeasuring = live.some(
+      ({ id }) => !reports.get(id)?.some(({ report }) => report.intervalMs > 0),
+    );
+    const value = { ...sumReports(reports), missing, isMeasuring };
+    this.#context.updates.add({ type: 'clients', value }, 'soon');
+  }
+}
+
+function olderNodeError(id: string): MokvError {
+  return new MokvError('UNIMPLEMENTED', `${id} runs a version that does not report its clients`, {
+    hint: 'upgrade the nodes to 0.5.0 or later',
+  });
+}
