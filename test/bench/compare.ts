@@ -1,6 +1,7 @@
 // Server CPU per operation of the working tree, relative to another commit: npm run bench:compare -- --help
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { connect } from '../../src/client/index.ts';
 import { messageOf } from '../../src/shared/errors.ts';
 import { buildCheckout, buildReleased } from '../support/processes/released-build.ts';
 import { orUsageError } from '../support/usage-error.ts';
@@ -9,8 +10,9 @@ import { type CompareSettings, parseSettings, usage, workload } from './compare/
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { countText } from './report/words.ts';
+import { clientFilesIn } from './systems/client-files.ts';
 import { startMokv } from './systems/mokv-system.ts';
-import { shapeText } from './systems/system.ts';
+import { type System, shapeText } from './systems/system.ts';
 
 interface Cluster {
   readonly name: string;
@@ -53,7 +55,7 @@ function resolveCommit(revision: string): string {
 
 async function compare(commit: string, settings: CompareSettings): Promise<void> {
   if (process.platform !== 'linux') throw new Error('bench:compare needs Linux: it reads /proc');
-  const clusters = await buildAndStart(commit);
+  const clusters = await buildAndStart(commit, settings);
   log(`writing ${countText(settings.keys)} keys`);
   const filled = await runOnBoth(clusters, 'writing the keys', (generator) =>
     generator.fill(settings.keys, workload.valueBytes),
@@ -82,7 +84,7 @@ async function compare(commit: string, settings: CompareSettings): Promise<void>
   }
 }
 
-async function buildAndStart(commit: string): Promise<ClusterPair> {
+async function buildAndStart(commit: string, settings: CompareSettings): Promise<ClusterPair> {
   // Registered first, so that a build is killed before its directory is removed.
   const exiting = new AbortController();
   process.once('exit', () => exiting.abort());
@@ -97,6 +99,8 @@ async function buildAndStart(commit: string): Promise<ClusterPair> {
   const start = async (name: string, folder: string, program: string): Promise<Cluster> => {
     const request = { ...workload, program, directory: join(parent, folder) };
     const system = await withContext(`cannot start ${name}`, startMokv(request));
+    if (settings.observesClients && program === own)
+      await observeClients(system, request.directory);
     return { name, generator: new LoadGenerator(system) };
   };
   log('starting both clusters');
@@ -104,6 +108,18 @@ async function buildAndStart(commit: string): Promise<ClusterPair> {
     start('the working tree', 'own', own),
     start(commit, 'baseline', baseline.path),
   ]);
+}
+
+/** Makes every node measure its clients until the benchmark exits. A failing stream ends the benchmark. */
+async function observeClients({ ports }: System, directory: string): Promise<void> {
+  const { cluster } = await connect(`127.0.0.1:${ports[0]}`, clientFilesIn(directory));
+  for (const port of ports) {
+    const reports = cluster.clients({ at: { host: '127.0.0.1', port } });
+    await reports.next();
+    void (async () => {
+      while (!(await reports.next()).done);
+    })();
+  }
 }
 
 async function measureRounds(

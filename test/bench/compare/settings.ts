@@ -23,6 +23,7 @@ const loadNames = loads.map(({ scenario }) => scenario);
 export interface CompareSettings extends Readonly<typeof full> {
   readonly revision: string;
   readonly loads: readonly Cell[];
+  readonly observesClients: boolean;
 }
 
 export const usage = `Usage: npm run bench:compare -- COMMIT [OPTIONS]
@@ -31,6 +32,7 @@ Reports the working tree's server CPU per operation relative to COMMIT, loading 
   --only NAMES  comma-separated loads (${defaultLoads}), out of:
                 ${loadNames.join(', ')}
   --rounds N    measured rounds per load (${full.rounds})
+  --clients     keep the Clients view of mokv top open on the working tree's cluster
   --quick       one short round with few keys, as a smoke test
 `;
 
@@ -40,7 +42,7 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
   const flag = { type: 'boolean' } as const;
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { only: text, rounds: text, quick: flag, help: flag },
+    options: { only: text, rounds: text, clients: flag, quick: flag, help: flag },
     allowPositionals: true,
   });
   if (values.help) return undefined;
@@ -52,6 +54,7 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
   return {
     ...base,
     revision,
+    observesClients: values.clients === true,
     rounds: parseCount('--rounds', values.rounds ?? `${base.rounds}`),
     loads: loads.filter(({ scenario }) => names.includes(scenario)),
   };
