@@ -54,6 +54,19 @@ try {
   await save('keys');
   await top.press('\x1b2', /event loop delay/);
   await save('load');
+  await using batch = await cluster.connect('nightly-report');
+  const scan = async (): Promise<void> => {
+    for (let round = 0; round < 20; round += 1) {
+      await batch.range({ prefix: 'users/' }, { limit: 20_000 });
+      await delay(300);
+    }
+  };
+  const scanning = scan();
+  await top.press('9', /list +users\/\*/);
+  await delay(3000);
+  await top.press('j', /Hot keys.*root@/);
+  await save('clients');
+  await scanning;
 } finally {
   loadController.abort();
   await load;

@@ -15,6 +15,8 @@ export interface RealCluster extends AsyncDisposable {
   readonly home: string;
   readonly nodes: readonly [NodeProcess, ...NodeProcess[]];
   readonly client: KvClient;
+  /** Opens another client, which the Clients view lists under this name. */
+  connect(program: string): Promise<KvClient>;
 }
 
 /** Starts three nodes from the built binary and adds a `demo` context for them. */
@@ -38,7 +40,8 @@ export async function startRealCluster(): Promise<RealCluster> {
     for (const node of nodes) await node.end('SIGKILL');
     await rm(home, { recursive: true });
   };
-  return { home, nodes, client, [Symbol.asyncDispose]: end };
+  const another = (program: string) => connect(endpoints, { ...tls, program });
+  return { home, nodes, client, connect: another, [Symbol.asyncDispose]: end };
 }
 
 /**
