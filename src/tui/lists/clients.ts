@@ -116,10 +116,10 @@ export function costlyColumns(nowMs: number): readonly Column<CostlyRow>[] {
     textColumn('USER', 7, ({ name }) => (name ? userText(name) : otherClients), {
       flexible: { min: 8 },
     }),
-    textColumn('ADDRESS', 3, ({ name }) => name?.host ?? ''),
+    textColumn('ADDRESS', 4, ({ name }) => name?.host ?? ''),
     numberColumn('SIZE', 0, ({ bytes }) => bytes, formatSize),
     numberColumn('TIME', 0, ({ durationUs }) => durationUs, formatMicros),
-    numberColumn('COUNT', 4, (row) => row.count, formatCount),
+    numberColumn('COUNT', 3, (row) => row.count, formatCount),
     textColumn('NODE', 1, ({ nodeId }) => nodeId),
     textColumn('OP', 5, ({ target }) => target?.operation ?? ''),
     textColumn('KEYS', 0, keysText, { flexible: { min: 10 }, shorten: 'middle' }),

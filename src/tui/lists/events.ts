@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { WireEvent } from '../../shared/events/cluster-event.ts';
 import { formatEvent, withDetails } from '../../shared/events/format-event.ts';
-import { formatAge, formatTimeOfDay } from '../../shared/text/quantity.ts';
+import { formatTimeOfDay, formatTtl } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
@@ -45,9 +45,9 @@ export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
   ];
 }
 
-/** Formats a duration for use in a sentence, e.g. "0.3 s", "12 s" or "3m". */
+/** Formats a duration for use in a sentence, e.g. "0.3 s", "12 s" or "3m20s". */
 export function formatSpan(ms: number): string {
-  if (ms >= 60_000) return formatAge(ms);
+  if (ms >= 60_000) return formatTtl(ms);
   return `${ms < 10_000 ? Math.max(Math.round(ms / 100), 1) / 10 : Math.floor(ms / 1000)} s`;
 }
 

@@ -85,7 +85,9 @@ function consoleHeight(state: DashboardState, available: number): number {
   const usual = fitting(Math.max(rows.length, 2), 0.41);
   if (hasConsoleFocus(state))
     return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
-  return needsSpace(state) ? 3 : usual;
+  // An empty console also gives way to the findings.
+  const isSpare = rows.length === 0 && findingBlocks(state, state.ui.size.columns).length > 0;
+  return needsSpace(state) || isSpare ? 3 : usual;
 }
 
 /** Whether the terminal is so small that only a one-line summary is shown. */

@@ -22,7 +22,13 @@ import { Row } from './row.tsx';
 import { Table } from './table-view.tsx';
 import { ThemeContext, useStyle } from './theme.ts';
 
-const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;
+const limits = {
+  seconds: 900,
+  labelCells: 8,
+  /** The width of a kind or a latency, and of all numbers. They are fixed, so that sparklines line up with the charts. */
+  numberCells: 5,
+  numbersCells: 44,
+} as const;
 
 interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'> {
   readonly summary: LoadSummary | undefined;
@@ -107,17 +113,20 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
 }
 
 function kindColumns(charset: Charset, width: number): readonly Column<KindSummary>[] {
-  const cells = Math.max(width - limits.numbersCells, 1);
+  const cells = Math.max(width - limits.numbersCells - limits.labelCells, 1);
+  // A sparkline is the most recent part of a chart, so that the time axis applies to it too.
+  const recent = (counts: Series): Series =>
+    downsample(counts, width - 2 * limits.labelCells, 'mean').slice(-cells);
   // Omit latencies for watches, which are long-lived streams.
   const timeColumn = (name: string, hideOrder: number, field: 'p50Us' | 'p99Us' | 'maxUs') =>
     numberColumn<KindSummary>(
       name,
       hideOrder,
       (row) => (row.kind === 'watch' ? 0 : row[field]),
-      formatLatency,
+      (us) => formatLatency(us).padStart(limits.numberCells),
     );
   return [
-    textColumn('KIND', 0, ({ kind }) => kind),
+    textColumn('KIND', 0, ({ kind }) => kind.padEnd(limits.numberCells)),
     numberColumn('OPS/s', 0, ({ perSecond }) => perSecond, formatRate),
     timeColumn('P50', 3, 'p50Us'),
     timeColumn('P99', 5, 'p99Us'),
@@ -126,7 +135,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
       ...numberColumn('ERRORS', 4, (row) => row.recentErrorShare, formatShare),
       tone: (row) => (row.recentErrorShare > 0 ? 'bad' : 'normal'),
     },
-    textColumn('', 1, ({ counts }) => sparkline(downsample(counts, cells, 'mean'), charset), {
+    textColumn('', 1, ({ counts }) => sparkline(recent(counts), charset).padStart(cells), {
       tone: () => 'good',
     }),
   ];

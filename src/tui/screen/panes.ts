@@ -1,4 +1,4 @@
-import type { DashboardState, ListView, View } from '../state/state.ts';
+import type { DashboardState, ListView } from '../state/state.ts';
 import type { ClientPane } from './client-props.ts';
 import { type Area, computeBands, detailArea, isWatching, isWideScreen, split } from './layout.ts';
 
@@ -14,9 +14,6 @@ type PaneKind =
   | 'help'
   | 'console'
   | 'findings';
-
-/** Views with enough columns to fill a wide screen. */
-const fullWidthViews: readonly View[] = ['changes', 'clients'];
 
 interface SizedPane {
   readonly kind: PaneKind;
@@ -100,9 +97,10 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   if (isZoomed) return [{ kind: view, area }];
   const mainPanes = (own: Area): readonly SizedPane[] =>
     view === 'load' ? [{ kind: view, area: own }] : listPanes(state, view, own);
-  if (!isWideScreen(state) || fullWidthViews.includes(view)) return mainPanes(area);
-  // The Raft view's two tables need more room than a list and its preview.
-  const [main, side] = split(area, view === 'raft' ? 0.7 : 0.6);
+  // Changes fill any width with their values.
+  if (!isWideScreen(state) || view === 'changes') return mainPanes(area);
+  // These tables need more room than a list and its preview.
+  const [main, side] = split(area, view === 'raft' || view === 'clients' ? 0.7 : 0.6);
   return [...mainPanes(main), { kind: view === 'events' ? 'keys' : 'events', area: side }];
 }
 

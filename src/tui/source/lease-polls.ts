@@ -105,7 +105,7 @@ async function readQueue(
 ): Promise<readonly Item[]> {
   const { entries } = await client.range(
     { prefix: `${name}/` },
-    { limit: limits.queueMax, signal },
+    { limit: limits.queueMax, authors: true, signal },
   );
   const items: readonly Item[] = entries.filter((entry) => entry.type === 'item');
   return items.toSorted((left, right) => left.createRevision - right.createRevision);

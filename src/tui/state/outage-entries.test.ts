@@ -52,7 +52,7 @@ describe('an outage', () => {
         lost(72.1, 'n1', 2, 95),
         elected(72.5, 'n3 n1', 'n3', 3),
       ],
-      '1m from 14:00:10, as seen by n3',
+      '1m2s from 14:00:10, as seen by n3',
     ],
     [
       'killed followers',

@@ -8,7 +8,10 @@ import { dashboardSchema } from '../../../src/cli/commands/top/top-schema.ts';
 import { schemaParts } from '../../../src/cli/framework/output/schema-parts.ts';
 import { connect } from '../../../src/client/connect.ts';
 import { lock } from '../../../src/client/keys/lock.ts';
-import { LockTimes } from '../../../src/tui/source/lock-times.ts';
+import { LiveSource } from '../../../src/tui/source/live-source.ts';
+import { initialState } from '../../../src/tui/state/state.ts';
+import { createDashboardStore } from '../../../src/tui/state/store.ts';
+import { subscriptionsOf } from '../../../src/tui/state/subscriptions.ts';
 import { until } from '../../support/poll.ts';
 import type { NodeProcess } from '../../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../../support/processes/node-clusters.ts';
@@ -125,22 +128,33 @@ it("knows a lock's holder, and dates the lock from the handover", async () => {
   await using second = await connect(endpoints(), { ...tls, program: 'zweiter Läufer' });
   const held = await lock(first, 'deploy');
   const waiting = lock(second, 'deploy');
-  await until(
-    'a waiter',
-    async () => (await first.count({ prefix: 'deploy/' })).count === 2 || undefined,
+  const setup = { clusterName: '', isProduction: false, charset: 'unicode' } as const;
+  const store = createDashboardStore(
+    initialState({ setup, nowMs: Date.now(), intervalMs: 100, writes: 'off', view: 'locks' }),
   );
-  const releasedAtMs = Date.now();
-  await held.release();
-  await using next = await waiting;
-  const item = await first.get(next.key);
-  const since = await new LockTimes(first).heldSince('deploy', item, new AbortController().signal);
-  expect(since?.isExact).toBe(true);
-  expect(since?.atMs).toBeGreaterThanOrEqual(releasedAtMs);
-  const [lease] = await first.leases({ leaseId: item.leaseId });
-  expect(lease?.holder).toEqual({
-    address: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
-    program: 'zweiter Läufer',
+  const ending = new AbortController();
+  const running = new LiveSource({ client: first, store, subscriptionsOf }).run(ending.signal);
+  const locks = (length: number) =>
+    until('the queue', () => {
+      const rows = store.getState().leases.latest?.value.locks;
+      return rows?.length === length ? rows : undefined;
+    });
+  const queued = (program: string) => ({
+    since: { isExact: true },
+    lease: { holder: { address: expect.stringMatching(/^127\.0\.0\.1:\d+$/), program } },
   });
+  try {
+    expect(await locks(2)).toMatchObject([queued('first'), queued('zweiter Läufer')]);
+    const releasedAtMs = Date.now();
+    await held.release();
+    await using _next = await waiting;
+    const [holder] = await locks(1);
+    expect(holder).toMatchObject(queued('zweiter Läufer'));
+    expect(holder?.since?.atMs).toBeGreaterThanOrEqual(releasedAtMs);
+  } finally {
+    ending.abort();
+    await running;
+  }
 });
 
 it('prints only the Clients view, and says which node it leaves out', async () => {

@@ -99,6 +99,8 @@ export class OperationExecutor {
           accessesIfValid(() => toBatchOperation(this.#caller.user, operation));
         store.activity.requestEnded(this.#caller, { durationMs, bytes, failure, accessesOf });
       }
+      // A pipeline can stay open for days, and must not hold on to its last keys.
+      this.#caller.accesses = undefined;
       onResult(position, result);
     };
     const submission = {
