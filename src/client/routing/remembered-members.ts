@@ -1,6 +1,7 @@
 import type { api } from '../../api/gen/messages.js';
 import { kvService } from '../../api/services.ts';
 import { within } from '../../shared/async/within.ts';
+import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { ClusterPin } from '../connection/cluster-pin.ts';
@@ -95,7 +96,7 @@ export class RememberedMembers {
       .unary(kvService.getServers, {}, call)
       .catch((error: unknown) => {
         // Without a quorum, a member cannot authenticate the user. Calls should wait for it and report its error.
-        if (toCallError(error, toReadError).metadata.reason !== 'behind') throw error;
+        if (!isStaleNodeError(toCallError(error, toReadError))) throw error;
       });
     if (this.#isFinished || (response && response.clusterId !== cluster)) return;
     this.#pin.id ??= cluster;

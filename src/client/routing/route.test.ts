@@ -60,14 +60,17 @@ describe('Route', () => {
     );
   });
 
-  it('prefers the hint of an incompatible server to that of one that is down', () => {
-    const route = routeOver(['a:1', 'b:1']);
-    route.next();
-    route.next(new MokvError('UNAVAILABLE', 'a is down', { hint: 'start it' }));
-    const metadata = { reason: 'misfit' };
-    route.next(new MokvError('UNAVAILABLE', 'unknown CA', { hint: 'trust it', metadata }));
-    expect(route.summary().hint).toBe('trust it');
-  });
+  it.each(['misfit', 'behind'])(
+    'prefers the hint of a %s server to that of one that is down',
+    (reason) => {
+      const route = routeOver(['a:1', 'b:1']);
+      route.next();
+      route.next(new MokvError('UNAVAILABLE', 'a is down', { hint: 'start it' }));
+      const metadata = { reason };
+      route.next(new MokvError('UNAVAILABLE', 'unknown CA', { hint: 'trust it', metadata }));
+      expect(route.summary().hint).toBe('trust it');
+    },
+  );
 
   it('reports why the leader was unreachable if the follower does not forward', () => {
     const route = routeOver(['a:1']);

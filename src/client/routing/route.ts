@@ -1,4 +1,5 @@
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
+import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
@@ -117,7 +118,11 @@ export class Route {
     const reasons = joinMessages(failures);
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
     const metadata = refused ? { refused } : undefined;
-    const { hint } = failures.find(isWrongCluster) ?? failures.find(isIncompatible) ?? first;
+    const { hint } =
+      failures.find(isWrongCluster) ??
+      failures.find(isIncompatible) ??
+      failures.find(isStaleNodeError) ??
+      first;
     return new MokvError('UNAVAILABLE', reasons, { hint, cause: first, metadata });
   }
 

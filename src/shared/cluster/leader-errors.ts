@@ -94,3 +94,8 @@ export function clusterVersionError(feature: string): MokvError {
     hint: "nothing was written; every member must be up and run this version of mokv ('mokv member list' shows their states and versions)",
   });
 }
+
+/** Whether a node responded, but is too far behind or too long without a leader to serve the call. */
+export function isStaleNodeError({ metadata }: MokvError): boolean {
+  return metadata.reason === 'behind';
+}

@@ -1,4 +1,4 @@
-import type { Author } from '../../client/kv-api.ts';
+import type { Author, WatchEvent } from '../../client/kv-api.ts';
 import { formatTime, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
@@ -42,6 +42,14 @@ const tones: Readonly<Record<ChangeRow['type'], Tone>> = {
   deleted: 'removed',
   expired: 'removed',
 };
+
+/** A key whose lease was revoked, as when a lock is released, has an author and counts as deleted. */
+export function deletionType({
+  expired,
+  author,
+}: Extract<WatchEvent, { type: 'delete' }>): 'deleted' | 'expired' {
+  return expired && !author?.user ? 'expired' : 'deleted';
+}
 
 export function changeId({ revision, key }: ChangeRow): string {
   return `${revision} ${key}`;

@@ -55,7 +55,9 @@ export interface NodeRow {
 /** A node's health. `lost` means that neither this client nor the leader can reach it. */
 export type Condition =
   | { readonly type: 'lost'; readonly heardAtMs: number | undefined }
-  | { readonly type: 'well' | 'trouble'; readonly remark: string };
+  | { readonly type: 'well' | 'trouble'; readonly remark: string }
+  /** The node responds, but is too stale to authenticate this user. */
+  | { readonly type: 'refusing'; readonly remark: string; readonly fix: string };
 
 /** Round-trip time between this client and the node. */
 type Rtt =
@@ -205,7 +207,9 @@ export function paneColumns({
   const [star, cross] = charset === 'ascii' ? (['*', 'x'] as const) : (['★', '✗'] as const);
   const always = { align: 'left', hideOrder: 0, tone: conditionTone } as const;
   const mark = ({ condition, raft }: NodeRow): string =>
-    ({ lost: cross, trouble: '!', well: raft === 'leader' ? star : ' ' })[condition.type];
+    ({ lost: cross, trouble: '!', refusing: '!', well: raft === 'leader' ? star : ' ' })[
+      condition.type
+    ];
   return [
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },

@@ -4,29 +4,45 @@ import { formatAge } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, wrapLine } from '../../terminal/terminal-text.ts';
-import { shownAtMs, shownCluster } from '../state/selectors.ts';
+import { refusalOf, shownAtMs, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
+type Problem = Pick<Finding, 'severity' | 'what' | 'fix'> & {
+  readonly evidence?: Finding['evidence'];
+};
+
+/** In `mokv dev`, the dashboard itself can fix these. */
+const fixedByRestart: readonly Finding['code'][] = ['no-leader', 'no-quorum', 'unreachable'];
+
 /**
- * Returns the lines of each problem and its fix, worst first. Empty while no node responds, because the last findings
- * may no longer be true.
+ * Returns the lines of each problem and its fix, worst first. While no node serves the dashboard, the last findings may no
+ * longer be true, so there is at most the reason that a node gave.
  */
 export function findingBlocks(state: DashboardState, width: number): readonly (readonly Line[])[] {
   const cluster = state.connection.type === 'live' ? shownCluster(state) : undefined;
   const { host, charset } = state.setup;
-  const isDevOutage = host === 'dev' && (cluster?.quorum.canLose ?? 0) < 0;
+  const hasStoppedNode =
+    host === 'dev' && cluster?.nodes.some(({ condition }) => condition.type === 'lost');
   const wrap = (text: string, indent: number) => wrapLine(printable(text, charset), width - indent);
-  const linesOf = ({ code, severity, what, evidence, fix }: Finding): readonly Line[] => [
+  const linesOf = ({ severity, what, evidence, fix }: Problem): readonly Line[] => [
     ...wrap(`${severity}: ${what}`, 0).map((text, at, { length }) => [
       ...plain(text, severity === 'critical' ? 'bad' : 'warning'),
       ...plain(at === length - 1 && evidence ? ` (${evidence})` : '', 'dim'),
     ]),
-    ...wrap(isDevOutage && code === 'no-leader' ? devQuorumHint : fix, 6).map((text, at) => [
+    ...wrap(fix, 6).map((text, at) => [
       ...plain(at === 0 ? '  do: ' : '      ', 'strong'),
       ...plain(text),
     ]),
   ];
-  return cluster?.findings.filter(isProblem).map(linesOf) ?? [];
+  const refusal = refusalOf(state);
+  if (refusal) return [linesOf({ severity: 'critical', what: refusal.remark, fix: refusal.fix })];
+  return (cluster?.findings.filter(isProblem) ?? []).map((finding) =>
+    linesOf(
+      hasStoppedNode && fixedByRestart.includes(finding.code)
+        ? { ...finding, fix: devQuorumHint }
+        : finding,
+    ),
+  );
 }
 
 /** Returns the findings that fit in the pane together with their fixes. The worst one is shown in any case. */
@@ -40,7 +56,7 @@ export function findingsPaneText(
   const more = hidden > 0 ? `${hidden} more` : 'more';
   return {
     title: 'Findings',
-    remarks: [durationText(state)],
+    remarks: refusalOf(state) ? [] : [durationText(state)],
     lines: (fitting.length > 0 ? fitting : blocks).flat().slice(0, height),
     tag: fitting.length < blocks.length ? `${more}: run doctor in the console` : undefined,
   };

@@ -1,7 +1,7 @@
 import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { changedPart, createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
-import type { ChangeRow, WatchQuery } from '../lists/changes.ts';
+import { type ChangeRow, deletionType, type WatchQuery } from '../lists/changes.ts';
 import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
 
@@ -104,9 +104,8 @@ export class ChangeWatch {
   #toRow(event: WatchEvent): ChangeRow {
     const before = this.#previewOf(event.previous, event.type === 'set' ? event.item : undefined);
     if (event.type === 'delete') {
-      const { revision, key, expired, author } = event;
-      const type = expired ? 'expired' : 'deleted';
-      return { revision, key, type, author, before, after: undefined };
+      const { revision, key, author } = event;
+      return { revision, key, type: deletionType(event), author, before, after: undefined };
     }
     const { modRevision: revision, key, version, author } = event.item;
     const type = version === 1 ? 'created' : 'changed';

@@ -4,6 +4,7 @@ import { bestStatus, type ClusterView, memberStatuses } from '../../client/healt
 import type { MemberDetails } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
+import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
 import {
@@ -119,7 +120,11 @@ function conditionOf(member: MemberDetails, view: Assessment, results: PollResul
   const { id, state, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
+  const refusal = toRefusal(attempt);
+  if (refusal) return refusal;
   const isGone = state === 'unreachable' || (state === 'unknown' && member.gossip === 'failed');
+  if (isGone && member.raft === null)
+    return { type: 'trouble', remark: 'not responding, and not a member' };
   if (isGone || (hasFailed && results.isStale)) {
     const byLeaderMs = contact_ms === null ? 0 : receivedAtMs(results, view.status) - contact_ms;
     return { type: 'lost', heardAtMs: Math.max(last?.atMs ?? 0, byLeaderMs) || undefined };
@@ -128,6 +133,12 @@ function conditionOf(member: MemberDetails, view: Assessment, results: PollResul
   if (trouble !== undefined) return { type: 'trouble', remark: trouble };
   if (hasFailed) return { type: 'trouble', remark: 'unreachable from here' };
   return { type: 'well', remark: describeHealthy(member, view, results) };
+}
+
+function toRefusal(attempt: NodeResponses['attempt'] | undefined): Condition | undefined {
+  const error = attempt?.type === 'failed' ? attempt.error : undefined;
+  if (error === undefined || !isStaleNodeError(error)) return undefined;
+  return { type: 'refusing', remark: error.message, fix: error.hint ?? '' };
 }
 
 function describeHealthy(member: MemberDetails, view: Assessment, results: PollResults): string {

@@ -1,6 +1,7 @@
 import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
+import { deletionType } from '../lists/changes.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { consistencyOf } from '../state/staleness.ts';
 import {
@@ -241,8 +242,8 @@ function ignoreCompacted(error: unknown): undefined {
 
 function toKeyVersion(event: WatchEvent): KeyVersion {
   if (event.type === 'delete') {
-    const { revision, author, expired } = event;
-    return { revision, author, change: { type: expired ? 'expired' : 'deleted' } };
+    const { revision, author } = event;
+    return { revision, author, change: { type: deletionType(event) } };
   }
   const { modRevision: revision, author, value, valueBytes: sizeBytes = value.length } = event.item;
   return {

@@ -49,6 +49,20 @@ it('keeps the visited folders and their values when no node responds', async () 
   expect(screenText(store.getState())).not.toContain('8080');
 });
 
+it('says why a running node refuses the user, instead of calling it unreachable', async () => {
+  const { client, shows, start } = dashboard();
+  start();
+  await shows(/leader n1/);
+  const down = new MokvError('UNAVAILABLE', 'cannot connect');
+  for (const call of ['status', 'statusAt n1', 'statusAt n2']) client.failures.set(call, down);
+  const details = { hint: 'use a policy file user', metadata: { reason: 'behind' } };
+  client.failures.set('statusAt n3', new MokvError('UNAVAILABLE', 'n3 has no leader', details));
+  const screen = await shows(
+    /✗ +n1[\s\S]*critical: n3 has no leader.*\n.*do: use a policy file user/,
+  );
+  expect(screen).toMatch(/\(refused\)[\s\S]*! +n3/);
+});
+
 it('keeps newer data when only a lagging node responds', async () => {
   const { client, store, shows, start } = dashboard();
   client.put('cfg/port', '9090', 5);

@@ -148,7 +148,7 @@ describe('an outage', () => {
     ]);
     const back = arrive(cut, startMs + 130_000, [{ type: 'connected' }]);
     expect(shownTimeline(back).map(({ text }) => text)).toEqual([
-      'the dashboard could not reach any node for 30 s',
+      'no node served the dashboard for 30 s',
       'n1 elected at 14:00:00',
     ]);
   });

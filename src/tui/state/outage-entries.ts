@@ -39,7 +39,7 @@ export function outageEntries(
       .map(({ fromMs, toMs }) => ({
         id: `disconnection ${fromMs}`,
         timeMs: toMs,
-        text: `the dashboard could not reach any node for ${formatSpan(toMs - fromMs)}`,
+        text: `no node served the dashboard for ${formatSpan(toMs - fromMs)}`,
         tone: 'warning' as const,
         events: [],
       })),

@@ -1,5 +1,6 @@
 import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, parseSearch } from '../lists/keys.ts';
+import type { Condition } from '../lists/nodes.ts';
 import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
 import { outageEntries } from './outage-entries.ts';
@@ -49,6 +50,15 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   if (state.cluster.failure !== undefined) return state.cluster.failure.message;
   const cluster = shownCluster(state);
   return cluster === undefined ? 'no response from the cluster' : cluster.alarms[0];
+}
+
+/** Returns the condition of a node that responds but refuses this user, if no other node serves the dashboard. */
+export function refusalOf({
+  connection,
+  cluster,
+}: DashboardState): Extract<Condition, { type: 'refusing' }> | undefined {
+  const nodes = connection.type === 'stale' ? cluster.latest?.value.nodes : undefined;
+  return nodes?.map(({ condition }) => condition).find((one) => one.type === 'refusing');
 }
 
 const timelines = new WeakMap<object, ReturnType<typeof buildTimeline>>();

@@ -12,7 +12,7 @@ import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
 import { cellGap } from '../lists/table.ts';
 import { loadSummary } from './load-summary.ts';
 import type { ClusterState, Part, Quorum, Resource } from './model.ts';
-import { shownAtMs, shownCluster } from './selectors.ts';
+import { refusalOf, shownAtMs, shownCluster } from './selectors.ts';
 import { outageOf, staleAgeMs } from './staleness.ts';
 import type { DashboardState } from './state.ts';
 
@@ -176,10 +176,8 @@ function liveSegments(state: DashboardState, cluster: ClusterState): readonly Se
   ];
 }
 
-function connectionText(
-  { connection, nowMs, cluster, keys }: DashboardState,
-  detail: Detail,
-): string {
+function connectionText(state: DashboardState, detail: Detail): string {
+  const { connection, nowMs, cluster, keys } = state;
   switch (connection.type) {
     case 'live':
       return 'connected';
@@ -188,7 +186,7 @@ function connectionText(
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
-      const rejection = rejectionOf(connection.cause);
+      const rejection = rejectionOf(connection.cause) ?? (refusalOf(state) && 'refused');
       if (detail === 'brief' && cluster.latest === undefined && keys.latest === undefined)
         return `${rejection ?? 'cannot connect'}, retry in ${retry}s`;
       return `STALE ${formatAge(Math.max(nowMs - sinceMs, 0))}, retry in ${retry}s (${detail === 'brief' ? (rejection ?? 'unreachable') : reason})`;

@@ -28,7 +28,10 @@ export interface FolderQuery extends Pick<KeysQuery, 'prefix' | 'rows' | 'values
 /** The subscriptions of plain-text output, which can show only the summary or the clients. */
 export function textSubscriptionsOf({ ui, cluster }: DashboardState): Subscriptions {
   const nodes = ui.view === 'clients' ? cluster.latest?.value.nodes : undefined;
-  const members = nodes?.map(({ id, addr }) => ({ id, addr }));
+  // A removed node stays in the gossip pool for a while.
+  const members = nodes
+    ?.filter(({ raft, gossip }) => raft !== undefined || gossip === 'alive')
+    .map(({ id, addr }) => ({ id, addr }));
   return { clients: members?.sort((one, other) => (one.id < other.id ? -1 : 1)) };
 }
 

@@ -104,7 +104,7 @@ async function withOpenClient<Result>(
         // only the first would be logged.
         pipeline: clients?.trace === undefined,
         monitoring,
-        program: `mokv ${clients && !monitoring ? 'repl' : (run.parsed?.entry?.name ?? '')}`,
+        program: monitoring ? 'mokv top' : programOf(run),
         // If --timeout is longer than the client's default timeout, raise the default too, so that it also covers
         // internal calls such as those that maintain a lock. Don't do this in the REPL, where later commands reuse the
         // client.
@@ -120,6 +120,12 @@ async function withOpenClient<Result>(
   } finally {
     if (clients === undefined) client?.close();
   }
+}
+
+/** Names the client in the Clients view. The commands of a REPL or a dashboard's console share one client. */
+function programOf({ clients, ask, parsed }: Run): string {
+  const shell = ask ? 'top' : 'repl';
+  return `mokv ${clients ? shell : (parsed?.entry?.name ?? '')}`;
 }
 
 /**
