@@ -95,8 +95,10 @@ function termWon(step: Step): number | undefined {
 
 /** Starts an outage, or takes the last one out of `periods` if only a blip interrupted it. */
 function beginOutage(periods: Outage[], step: Step): Outage {
-  const { toMs = Number.NEGATIVE_INFINITY, term } = periods.at(-1) ?? {};
-  const last = term === undefined && step.atMs - toMs < limits.blipMs ? periods.pop() : undefined;
+  const { toMs = Number.NEGATIVE_INFINITY, term, onset: before } = periods.at(-1) ?? {};
+  // A node that has just started has no buffered heartbeats, so its leader was real.
+  const isBlip = term === undefined && before !== 'started' && step.atMs - toMs < limits.blipMs;
+  const last = isBlip ? periods.pop() : undefined;
   const onset = step.type === 'searching' ? step.onset : 'noticed';
   return { fromMs: step.atMs, onset, minority: [], isProven: false, ...last, toMs: undefined };
 }

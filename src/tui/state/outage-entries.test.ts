@@ -81,6 +81,18 @@ describe('an outage', () => {
       'at least 20 s from 14:00:10',
     ],
     [
+      "the loss of a new cluster's first leader",
+      [
+        started(0, 'n1'),
+        started(0, 'n3'),
+        listed(0.5, 'n1 n3', 1),
+        elected(1, 'n1 n3', 'n2', 1),
+        lost(2.5, 'n1 n3', 1),
+        elected(40, 'n1 n3', 'n1', 2),
+      ],
+      '38 s from 14:00:01',
+    ],
+    [
       'a restart of all nodes',
       [started(10, 'n1'), started(10, 'n2'), elected(10.5, 'n1 n2', 'n1', 2)],
       'at least 0.5 s from 14:00:10',
