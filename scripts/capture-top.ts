@@ -31,7 +31,8 @@ await client.set('config/banner', 'maintenance at noon', { ttlMs: 3_600_000 });
 await using _held = await lock(client, 'jobs/backup');
 
 const loadController = new AbortController();
-const load = generateLoad(client, loadController.signal);
+await using web = await cluster.connect('web-shop');
+const load = generateLoad(web, loadController.signal);
 try {
   await using top = new RealDashboard(cluster, { columns: 120, rows: 38 });
   const save = async (name: string): Promise<void> => {
@@ -41,7 +42,15 @@ try {
     writeFileSync(`docs/top/${name}.svg`, renderSvg(top.screen));
   };
   await top.press('', /quorum 3\/3/);
-  await delay(60_000);
+  await using report = await cluster.connect('nightly-report');
+  const scanning = scan(report);
+  await top.press('9', /nightly-report/);
+  await delay(4000);
+  await top.press('j', /Hot keys +root@127.0.0.1 nightly-report/);
+  await save('clients');
+  await scanning;
+  await top.press('4', /Keys +\d+ keys/);
+  await delay(45_000);
   await top.press('\r', /▸db\//);
   await top.press('jjj', /"retries": 3/);
   await top.press(':count --prefix users/\r', /users\/ +n\d/);
@@ -54,22 +63,15 @@ try {
   await save('keys');
   await top.press('\x1b2', /event loop delay/);
   await save('load');
-  await using batch = await cluster.connect('nightly-report');
-  const scan = async (): Promise<void> => {
-    for (let round = 0; round < 20; round += 1) {
-      await batch.range({ prefix: 'users/' }, { limit: 20_000 });
-      await delay(300);
-    }
-  };
-  const scanning = scan();
-  await top.press('9', /list +users\/\*/);
-  await delay(3000);
-  await top.press('j', /Hot keys.*root@/);
-  await save('clients');
-  await scanning;
 } finally {
   loadController.abort();
   await load;
+}
+
+/** Reads every user over and over, like a badly written report. */
+async function scan(from: KvClient): Promise<void> {
+  const endMs = Date.now() + 12_000;
+  while (Date.now() < endMs) await from.range({ prefix: 'users/' }, { limit: 20_000 });
 }
 
 /** Generates a fluctuating read and write load so that the charts are not flat. */

@@ -88,11 +88,17 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node:*',
   ],
 
-  // The store service and the watch engine are independent of any wire API.
+  // The store service, client activity and the watch engine are independent of any wire API.
   'node/server/store/': [
     'shared/**',
     ...belowServer,
-    'node/server/{*,access/**,memory/**,watch/**}',
+    'node/server/{*,access/**,activity/**,memory/**,watch/**}',
+    'node:*',
+  ],
+  'node/server/activity/': [
+    'shared/**',
+    ...belowServer,
+    'node/server/{*,http2/abuse-limits.ts}',
     'node:*',
   ],
   'node/server/watch/': ['shared/**', 'node/{kv,runtime}/**', 'node/server/*'],

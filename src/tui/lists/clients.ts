@@ -68,7 +68,7 @@ export interface CostlyRow {
 }
 
 export const allClients = '(all)';
-export const otherClients = '(others)';
+const otherClients = '(others)';
 
 export function clientId(name: ClientName | undefined): string {
   return name ? JSON.stringify([name.user, name.host, name.program]) : otherClients;

@@ -1,8 +1,6 @@
-import type { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, copyOf, textOf } from '../../../shared/keys/byte-string.ts';
+import { type ByteString, copyOf } from '../../../shared/keys/byte-string.ts';
 import { commonPrefixLength } from '../../../shared/text/common-prefix.ts';
 import { isOneKey, type KeyRange, rangeOfPrefix } from '../../kv/key-range.ts';
-import type { Policy } from '../access/policy.ts';
 
 const limits = {
   /** A longer key or range bound is recorded as a prefix of at most this length. */
@@ -49,25 +47,4 @@ function classify(keys: ByteString | KeyRange): Omit<KeyTarget, 'operation'> {
 /** Equal for equal targets. */
 export function targetId({ operation, kind, start, end }: KeyTarget): string {
   return `${operation} ${kind} ${start.length} ${start}${end}`;
-}
-
-/** The user who reads a report. */
-export interface Viewer {
-  readonly user: string;
-  readonly policy: Policy;
-}
-
-/** Converts a target to a message. Names that the viewer may not read are withheld, even from an administrator. */
-export function toTargetMessage(target: KeyTarget, viewer: Viewer): mokv.v1.IKeyTarget {
-  const { operation, kind, start, end } = target;
-  if (!isVisible(target, viewer)) return { operation, kind: 'hidden', start: '', end: '' };
-  return { operation, kind, start: textOf(start), end: textOf(end) };
-}
-
-/** A prefix or bound reveals nothing to a user who may read a key that starts with it. */
-function isVisible({ kind, start, end }: KeyTarget, { user, policy }: Viewer): boolean {
-  if (kind === 'key') return policy.allowsKey(user, 'consume', textOf(start));
-  return [start, end].every(
-    (name) => name === '' || policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(name)),
-  );
 }

@@ -3,9 +3,9 @@ import { race } from '../../../shared/async/abort.ts';
 import { type Authorization, permissionDenied } from '../access/authorization.ts';
 import { clusterObject } from '../access/policy-file.ts';
 import type { ClientActivity, Measurement } from '../activity/client-activity.ts';
-import { buildReport } from '../activity/client-report.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { buildReport } from './client-report.ts';
 
 export interface ClientsOptions {
   readonly node: Pick<LocalNode, 'pacer'>;

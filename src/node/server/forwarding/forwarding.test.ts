@@ -21,6 +21,7 @@ const request = { key: 'k', value: Buffer.from('v') };
 const caller: AuditedCaller = {
   user: 'alice',
   peer: '10.0.0.9:4000',
+  program: 'curl/8.5.0',
   auth: {
     sslPeerCertificate: {
       serialNumber: '0A',

@@ -1,10 +1,13 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { loadOf } from '../../../shared/cluster/client-load.ts';
-import type { Measurement } from './client-activity.ts';
-import type { ClientLoad, KeySample } from './client-load.ts';
-import type { CostlyRequest } from './costly-requests.ts';
-import { type KeyTarget, targetId, toTargetMessage, type Viewer } from './key-target.ts';
-import type { Origin } from './origin.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
+import { rangeOfPrefix } from '../../kv/key-range.ts';
+import type { Policy } from '../access/policy.ts';
+import type { Measurement } from '../activity/client-activity.ts';
+import type { ClientLoad, KeySample } from '../activity/client-load.ts';
+import type { CostlyRequest } from '../activity/costly-requests.ts';
+import { type KeyTarget, targetId } from '../activity/key-target.ts';
+import type { Origin } from '../activity/origin.ts';
 
 const limits = {
   /** Clients listed separately. Those with the least load share one entry. */
@@ -12,6 +15,12 @@ const limits = {
   /** Keys listed for an entry. Only the shared entry can have more. */
   keysMax: 256,
 } as const;
+
+/** The user who reads a report. */
+interface Viewer {
+  readonly user: string;
+  readonly policy: Policy;
+}
 
 /**
  * Builds the report that a user may see. Unless the user is an administrator, other users' clients share one anonymous
@@ -23,9 +32,9 @@ export function* buildReport(
   viewer: Viewer,
 ): Generator<void, mokv.v1.IClientsReport> {
   const isAdmin = viewer.policy.allowsCluster(viewer.user, 'admin');
-  const isVisible = (origin: Origin | undefined): origin is Origin =>
+  const isNamed = (origin: Origin | undefined): origin is Origin =>
     origin !== undefined && (isAdmin || origin.user === viewer.user);
-  const visible = loads.filter(({ origin }) => isVisible(origin));
+  const visible = loads.filter(({ origin }) => isNamed(origin));
   if (visible.length > limits.clientsMax)
     visible.sort((one, other) => rank(other, intervalMs) - rank(one, intervalMs));
   const listed = new Set(visible.slice(0, limits.clientsMax));
@@ -47,7 +56,7 @@ export function* buildReport(
     clients,
     unattributedLeases,
     costly: costly.map(({ origin, method, target, count, durationMs, bytes, endedMs }) => ({
-      client: isVisible(origin) ? toIdentity(origin) : null,
+      client: isNamed(origin) ? toIdentity(origin) : null,
       method,
       target: target ? toTargetMessage(target, viewer) : null,
       count,
@@ -129,4 +138,19 @@ class KeyTally {
     tally.samples += 1;
     this.#counts.set(id, tally);
   }
+}
+
+/** Converts a target to a message. Names that the viewer may not read are withheld, even from an administrator. */
+function toTargetMessage(target: KeyTarget, viewer: Viewer): mokv.v1.IKeyTarget {
+  const { operation, kind, start, end } = target;
+  if (!isVisible(target, viewer)) return { operation, kind: 'hidden', start: '', end: '' };
+  return { operation, kind, start: textOf(start), end: textOf(end) };
+}
+
+/** A prefix or bound reveals nothing to a user who may read a key that starts with it. */
+function isVisible({ kind, start, end }: KeyTarget, { user, policy }: Viewer): boolean {
+  if (kind === 'key') return policy.allowsKey(user, 'consume', textOf(start));
+  return [start, end].every(
+    (name) => name === '' || policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(name)),
+  );
 }
