@@ -1,7 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { loadOf } from '../../../shared/cluster/client-load.ts';
 import { textOf } from '../../../shared/keys/byte-string.ts';
-import { rangeOfPrefix } from '../../kv/key-range.ts';
 import type { Policy } from '../access/policy.ts';
 import type { Measurement } from '../activity/client-activity.ts';
 import type { ClientLoad, KeySample } from '../activity/client-load.ts';
@@ -147,10 +146,9 @@ function toTargetMessage(target: KeyTarget, viewer: Viewer): mokv.v1.IKeyTarget 
   return { operation, kind, start: textOf(start), end: textOf(end) };
 }
 
-/** A prefix or bound reveals nothing to a user who may read a key that starts with it. */
-function isVisible({ kind, start, end }: KeyTarget, { user, policy }: Viewer): boolean {
-  if (kind === 'key') return policy.allowsKey(user, 'consume', textOf(start));
-  return [start, end].every(
-    (name) => name === '' || policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(name)),
-  );
+/** Prefixes and bounds are checked like keys, because they are often the names of keys. */
+function isVisible({ start, end }: KeyTarget, { user, policy }: Viewer): boolean {
+  // The page that follows a key starts at its name plus a NUL byte.
+  const names = [start, end].map(textOf).flatMap((name) => [name, name.replace(/\0+$/, '')]);
+  return names.every((name) => name === '' || policy.allowsKey(user, 'consume', name));
 }

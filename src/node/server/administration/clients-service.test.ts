@@ -9,6 +9,7 @@ p, root, *, consume
 p, keeper, cluster, admin
 p, ops, cluster, observe
 p, ops, app/*, consume
+p, ops, team/secret/public, consume
 p, app, *, consume
 p, app, *, produce
 `;
@@ -43,6 +44,8 @@ beforeAll(async () => {
   await readAll(app, keysService.range, { range: { prefix: 'secret/prefix' } });
   await readAll(app, keysService.range, { range: { start: 'app/a', end: 'secret/end' } });
   await readAll(app, keysService.range, { range: { start: 'a-secret', end: 'app/z' } });
+  await readAll(app, keysService.range, { range: { start: 'app/a\0', end: 'team/secret' } });
+  await readAll(app, keysService.range, { range: { prefix: 'team/secret' } });
   leaseId = (await call(app, keysService.grantLease, { ttlMs: 60_000 })).response?.leaseId ?? 0;
   await until(
     'every user to see the lease',
@@ -62,7 +65,7 @@ it('counts each call and each operation of a batch once', () => {
     ?.flatMap(({ clients }) => clients.filter(({ client }) => client?.user === 'app'));
   const sum = (field: 'requests' | 'receivedBytes') =>
     own?.reduce((total, one) => total + (one[field] ?? 0), 0);
-  expect(sum('requests')).toBe(7);
+  expect(sum('requests')).toBe(9);
   expect(sum('receivedBytes')).toBeGreaterThan(2 * large.length);
   expect(own?.at(-1)).toMatchObject({
     client: { host: '127.0.0.1', program: expect.stringContaining('grpc-node-js') },
