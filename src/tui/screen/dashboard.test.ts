@@ -34,7 +34,7 @@ describe('a frame', () => {
         }
         if (columns < 40 || rows < 18 || state.ui.dialog !== undefined) return;
         // Check that no pane displaced another or overwrote a border.
-        expect(lines.join('\n')).toMatch(/^[╭┏+#]. \[1] Nodes.*^[╭┏+#]. Console/ms);
+        expect(lines.join('\n')).toMatch(/^[╭┏+#]. \[(1] Nodes|9] Clients).*^[╭┏+#]. Console/ms);
         for (const line of lines.slice(2, -1)) expect(line).toMatch(/^[╭│╰┏┃┗+|#].*[╮│╯┓┃┛+|#]$/u);
       }),
       { numRuns: scaledRuns(60) },

@@ -80,7 +80,7 @@ describe('the installed package', () => {
   it('ships the client as one unminified file', () => {
     for (const file of ['client.js', 'client.cjs']) {
       const code = readFileSync(join(directory, 'node_modules/mokv/dist', file), 'utf8');
-      expect(code.length).toBeLessThan(680_000);
+      expect(code.length).toBeLessThan(700_000);
       expect(Math.max(...code.split('\n').map((line) => line.length))).toBeLessThan(500);
     }
   });

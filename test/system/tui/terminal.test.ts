@@ -164,14 +164,14 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     const at = await top();
     const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);
     await at.type('W8');
-    expect(await at.shows('▸job')).toMatch(/job +held +root/);
+    expect(await at.shows('▸job')).toMatch(/job +held +\d+s +root +127\.0\.0\.1:\d+ +mokv lock/);
     await at.type('d');
     await at.shows('> lease revoke');
     await at.keys('Right', 'Enter');
     await at.shows('no locks or elections');
     expect((await holder).code).not.toBe(0);
     await at.type('9');
-    await at.shows('▸root');
+    await at.shows('mokv top');
   });
 
   it('draws complete frames during repeated resizes', async () => {
