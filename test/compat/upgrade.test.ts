@@ -33,8 +33,11 @@ const stopsOfLeader = 2;
 /** Each test starts about a dozen nodes sequentially. */
 const timeoutMs = 300_000;
 
-/** Raft's election timeouts are random between one and two times their setting. */
-const electionSpread = 2;
+/**
+ * Raft's election timeouts are random between one and two times their setting. After the longest one, the client may
+ * pause for another half of the default setting before it finds the new leader.
+ */
+const electionSpread = 2.5;
 
 /** Invitations and managed nodes came in 0.4.0. */
 const withoutInvitations = ['321f01d', '1af3074', 'c18bc58'];
