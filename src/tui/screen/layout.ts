@@ -85,7 +85,7 @@ function consoleHeight(state: DashboardState, available: number): number {
   const usual = fitting(Math.max(rows.length, 2), 0.41);
   if (hasConsoleFocus(state))
     return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
-  // An empty console also gives way to the findings.
+  // An empty console also shrinks to make space for the findings.
   const isSpare = rows.length === 0 && findingBlocks(state, state.ui.size.columns).length > 0;
   return needsSpace(state) || isSpare ? 3 : usual;
 }
