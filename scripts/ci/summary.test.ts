@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { summarize } from './summary.ts';
 
-it("counts retries and files that cannot load as failures, from vitest's real report", () => {
+it("counts retries, failed hooks and files that cannot load, from vitest's real report", () => {
   const cwd = mkdtempSync(join(tmpdir(), 'mokv-summary-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'broken.test.js'), 'throw new Error("no tool");');
@@ -17,17 +17,26 @@ it("counts retries and files that cannot load as failures, from vitest's real re
     it('flaky', { retry: 1 }, () => { if (attempts++ === 0) throw new Error('race'); });
     it.skip('excused');`,
   );
-  const flags = ['--globals', '--no-isolate', '--reporter=json', '--outputFile=report.json'];
-  spawnSync(process.execPath, [resolve('node_modules/.bin/vitest'), 'run', ...flags], { cwd });
+  writeFileSync(
+    join(cwd, 'hook.test.js'),
+    `describe('group', () => {
+      afterAll(() => { throw new Error('no ' + 'cleanup'); });
+      it('good', () => {});
+    });`,
+  );
+  const reporters = ['--reporter=dot', '--reporter=json', '--outputFile=report.json'];
+  const args = [resolve('node_modules/.bin/vitest'), 'run', '--globals', '--no-isolate'];
+  const run = spawnSync(process.execPath, [...args, ...reporters], { cwd, encoding: 'utf8' });
   const files = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8')).testResults;
 
   const { lines, hasPassed } = summarize([
-    { name: 'tests', exitCode: 1, seconds: 2, output: '', files },
+    { name: 'tests', exitCode: 1, seconds: 2, output: run.stderr, files },
   ]);
   expect(hasPassed).toBe(false);
-  expect(lines.at(-1)).toBe('1 passed, 3 failed, 1 skipped');
+  expect(lines.at(-1)).toBe('2 passed, 4 failed, 1 skipped');
   expect(lines.slice(0, -2).sort()).toEqual([
     expect.stringMatching(/^FAILED .*broken.test.js\nno tool/),
+    expect.stringMatching(/^FAILED .*hook.test.js\n.*no cleanup/s),
     expect.stringMatching(/^FAILED .* > bad\nError: wrong/),
     expect.stringMatching(/^RETRIED .* > flaky\nError: race/),
     'SKIPPED excused',

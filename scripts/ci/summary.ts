@@ -43,14 +43,18 @@ export function summarize(steps: readonly Step[]): Summary {
  * rejection.
  */
 function listStepFailures({ name, exitCode, output, files }: Step): string[] {
-  const failures = files.flatMap(listFileFailures);
-  if (failures.length > 0 || exitCode === 0) return failures;
   const lastOutput = output.trimEnd().slice(-limits.messageCharacters);
+  const failures = files.flatMap((file) => listFileFailures(file, lastOutput));
+  if (failures.length > 0 || exitCode === 0) return failures;
   return [`FAILED step "${name}" with exit code ${exitCode}\n${lastOutput}`];
 }
 
-/** Lists a test file's failures. A file can fail during import or in a hook, even if none of its tests failed. */
-function listFileFailures({ name, status, message, assertionResults }: JsonTestResult): string[] {
+/**
+ * Lists a test file's failures. A file can fail during import or in a hook, even if none of its tests failed. The report
+ * has no message if the hook is inside `describe` or the worker died; Vitest then prints the cause only in `lastOutput`.
+ */
+function listFileFailures(file: JsonTestResult, lastOutput: string): string[] {
+  const { name, status, message, assertionResults } = file;
   const failures = assertionResults
     .filter((test) => test.status === 'failed' || wasRetried(test))
     .map((test) => {
@@ -58,7 +62,7 @@ function listFileFailures({ name, status, message, assertionResults }: JsonTestR
       return `${label} ${name} > ${test.fullName}\n${shorten(test.failureMessages ?? [])}`;
     });
   if (failures.length > 0 || status !== 'failed') return failures;
-  return [`FAILED ${name}\n${shorten([message])}`];
+  return [`FAILED ${name}\n${shorten([message || lastOutput])}`];
 }
 
 /** Detects retries: Vitest keeps the errors from earlier attempts when a test finally passes. */
