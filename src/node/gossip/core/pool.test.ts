@@ -71,9 +71,14 @@ describe('a pool', () => {
     expect(membersOf(pool, 'memberFailed')).toEqual(['n1']);
   });
 
-  it.each(['failed', 'left'] as const)(
-    'readmits a member that had %s and restarts at incarnation 1',
-    (how) => {
+  it.each([
+    ['failed', 5],
+    ['left', 5],
+    ['failed', 120],
+    ['left', 120],
+  ] as const)(
+    'readmits a member that had %s and restarts at incarnation 1 after %i s',
+    (how, awaySeconds) => {
       const { pool, node, first } = poolOf(5);
       const old = node(2);
       if (how === 'left') {
@@ -83,7 +88,7 @@ describe('a pool', () => {
       pool.kill(old);
       expect(pool.runUntil(() => pool.allHaveStatus('n2', how), 15_000)).toBeDefined();
       // A probe of the old process that is still in flight would cause a second refutation.
-      pool.run(5000);
+      pool.run(awaySeconds * 1000);
       const back = pool.start('n2');
       pool.join(back, first);
       expect(pool.runUntil(() => pool.allHaveStatus('n2', 'alive'), 3000)).toBeDefined();
@@ -108,6 +113,27 @@ describe('a pool', () => {
     );
     expect(accused).toEqual([]);
   });
+
+  it.each(['failed', 'left'] as const)(
+    'does not believe a resumed member that another, which %s during its stall, is alive',
+    (how) => {
+      const { pool, node, first } = poolOf(3);
+      const [stalled, gone] = [node(1), node(2)];
+      pool.stall(stalled, 120_000);
+      // Keep the news from waiting in the socket of the stalled member.
+      pool.partition((from, to) => from !== 'n1' && to !== 'n1');
+      if (how === 'left') pool.input(gone, () => gone.gossip.leave(pool.now));
+      pool.run(15_000);
+      pool.kill(gone);
+      pool.run(stalled.stalledUntil - pool.now);
+      expect(statusAt(first, 'n2')).toBe(how);
+      pool.heal();
+      pool.input(stalled, () => stalled.gossip.reconnect([first.endpoint], pool.now));
+      pool.run(60_000);
+      expect(membersOf(pool, 'memberJoin')).toEqual(['n1']);
+      expect(statusAt(first, 'n2')).toBe(how);
+    },
+  );
 
   it('merges again after a partition of several minutes', () => {
     const { pool } = poolOf(9);
@@ -139,8 +165,8 @@ describe('a pool', () => {
   });
 
   it('readmits a killed member that restarts at a new address after any delay', () => {
-    // Restart the member before it is suspected, while it is suspected, and after it has failed.
-    for (let awayMs = 0; awayMs <= 8000; awayMs += 1000) {
+    // Restart the member before it is suspected, while it is suspected, after it has failed, and much later.
+    for (const awayMs of [0, 1, 2, 3, 4, 5, 6, 7, 8, 120].map((seconds) => seconds * 1000)) {
       const { pool, node, first } = poolOf(3);
       pool.kill(node(2));
       pool.run(awayMs);

@@ -59,6 +59,7 @@ export interface Delegate {
   memberJoined(state: GossipState, node: NodeState): void;
   memberUpdated(state: GossipState, node: NodeState): void;
   memberGone(state: GossipState, node: NodeState): void;
+  tombstoneOf(state: GossipState, name: string): NodeState | undefined;
   nameClaimed(state: GossipState, node: NodeState, claimed: Endpoint): void;
   contestName(state: GossipState, other: Endpoint): void;
   localUserState(state: GossipState): UserState;
@@ -137,6 +138,8 @@ export interface MemberState {
   statusLTime: LTime;
   /** When the member failed or left. */
   goneAt: number;
+  /** The node as it died or left. memberlist forgets it after half a minute, but Serf keeps a member for a day. */
+  tombstone: NodeState | undefined;
   /** When to remove a member that is still leaving (force-leave with prune). */
   pruneAt: number | undefined;
 }

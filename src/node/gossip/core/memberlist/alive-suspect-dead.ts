@@ -142,7 +142,8 @@ function mayMove(node: NodeState, message: Alive): boolean {
 
 /**
  * Adds a newly discovered node. It starts as dead, one incarnation behind the alive message, so that the message is
- * then applied like any other update.
+ * then applied like any other update. A forgotten node returns as it ended if the message is from before its end, which
+ * a peer that was paused or cut off may still repeat (serf-wire §7.6).
  */
 function addNode(state: GossipState, message: Alive): NodeState | undefined {
   if (message.incarnation === 0) return undefined;
@@ -151,6 +152,13 @@ function addNode(state: GossipState, message: Alive): NodeState | undefined {
     return undefined;
   }
   const { node: name, incarnation } = message;
+  const tombstone = state.delegate.tombstoneOf(state, name);
+  if (tombstone !== undefined && incarnation <= tombstone.incarnation) {
+    // Resume gossip with the node, so that it hears refutations if it is alive after all.
+    tombstone.changedAt = state.now;
+    state.nodes.add(tombstone);
+    return tombstone;
+  }
   const node: NodeState = {
     name,
     endpoint: copyEndpoint(message),

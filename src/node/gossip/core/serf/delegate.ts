@@ -11,6 +11,7 @@ export const serfDelegate: Delegate = {
   memberJoined,
   memberUpdated,
   memberGone,
+  tombstoneOf: ({ members }, name) => members.get(name)?.tombstone,
   nameClaimed,
   contestName,
   localUserState,

@@ -12,6 +12,7 @@ export function memberJoined(state: GossipState, node: NodeState): void {
     copyDescription(known, node);
     known.status = 'alive';
     known.pruneAt = undefined;
+    known.tombstone = undefined;
   }
   state.members.set(node.name, member);
   report(state, 'memberJoin', member);
@@ -29,6 +30,7 @@ export function memberGone(state: GossipState, node: NodeState): void {
   const hasLeft = member.status === 'leaving';
   member.status = hasLeft ? 'left' : 'failed';
   member.goneAt = state.now;
+  member.tombstone = node;
   report(state, hasLeft ? 'memberLeave' : 'memberFailed', member);
   if (node.name !== state.name) state.outbox.persist({ type: 'notAlive', name: node.name });
   if (member.pruneAt !== undefined) eraseMember(state, member);
@@ -91,6 +93,7 @@ function newMember(state: GossipState, node: NodeState): MemberState {
     status: intent?.type === 'leave' ? 'leaving' : 'alive',
     statusLTime: intent?.ltime ?? 0,
     goneAt: 0,
+    tombstone: undefined,
     pruneAt: undefined,
   };
 }
