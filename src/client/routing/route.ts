@@ -83,6 +83,13 @@ export class Route {
     return { type: 'wait', ms: withJitter(delayMs, this.#options.random) };
   }
 
+  /** Adds to the error of a final connection attempt why the other servers were unavailable. */
+  withEarlierFailures(failure: MokvError): MokvError {
+    if (failure.code !== 'UNAVAILABLE' || this.hasResponse) return failure;
+    this.#recordFailure(failure);
+    return this.summary();
+  }
+
   /** Whether every server has already failed at least once. */
   get isRetrying(): boolean {
     return this.#passes > 0;

@@ -106,6 +106,18 @@ describe('a client that was given one address', () => {
     await expect(refused).rejects.toThrow('connection refused');
   });
 
+  it("reports a server's refusal if another hangs while connecting", async () => {
+    context.server(0).behavior = () => new MokvError('UNAVAILABLE', 'cannot verify the user');
+    context.server(1).stop();
+    const silent = createServer((socket) => socket.resume());
+    onTestFinished(() => void silent.close());
+    const { port } = parseEndpoint(context.server(1).endpoint);
+    await once(silent.listen(port, '127.0.0.1'), 'listening');
+    const refused = context.client([0, 1]).get('k', { timeoutMs: 1500 });
+    await expect(refused).rejects.toThrow('cannot verify the user');
+    await expect(refused).rejects.toThrow(`cannot connect to 127.0.0.1:${port}`);
+  });
+
   it('reports the state of the cluster', async () => {
     const states: ClientState[] = [];
     const client = context.client([0, 1], { onState: (state) => states.push(state) });

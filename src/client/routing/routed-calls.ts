@@ -98,7 +98,11 @@ interface FailoverState {
   sinceMs: number;
 }
 
-type FailedAttempt = Pick<AttemptTrace, 'server' | 'ms'> & { readonly failure: MokvError };
+interface FailedAttempt {
+  readonly control: MonitoredAttempt;
+  readonly ms: number;
+  readonly failure: MokvError;
+}
 
 /**
  * Routes calls within one cluster. Each call goes to the most suitable server and follows NOT_LEADER redirects, or is
@@ -282,14 +286,15 @@ export class RoutedCalls {
       const { address } = step;
       const wait = this.#table.isSeed(address) && !failover.route.hasResponse ? 'fully' : 'briefly';
       const started = performance.now();
+      const control = new MonitoredAttempt(address, kind, call);
       try {
-        return await this.#attempt({ address, wait }, routed, call);
+        return await this.#attempt(control, wait, routed, call);
       } catch (error) {
         const failure = this.#succession.explain(toCallError(error, kind.errorOf));
         const ms = performance.now() - started;
         if (isWrongCluster(failure) && (await this.#succession.follow(failure, call))) continue;
         await this.#searchRemembered(failover, failure);
-        step = this.#stepAfter(failover, { server: address, ms, failure });
+        step = this.#stepAfter(failover, { control, ms, failure });
       }
     }
   }
@@ -324,11 +329,12 @@ export class RoutedCalls {
 
   #stepAfter(failover: FailoverState, attempt: FailedAttempt): Step {
     const { kind, call } = failover;
-    const { server, ms, failure } = attempt;
+    const { control, ms, failure } = attempt;
     if (this.#shouldGiveUp(call, kind, failure)) {
-      throw isLessInformative(attempt, failover) ? timeoutError(failover) : failure;
+      if (isLessInformative(attempt, failover)) throw timeoutError(failover);
+      throw control.session === undefined ? failover.route.withEarlierFailures(failure) : failure;
     }
-    const attemptTimeout = this.#retryableTimeout(server, kind, failure);
+    const attemptTimeout = this.#retryableTimeout(control.address, kind, failure);
     // An attempt that ran for a while before failing counts as progress, so reset the list of tried servers and the
     // idle timeout.
     if (ms > limits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
@@ -341,13 +347,13 @@ export class RoutedCalls {
   }
 
   async #attempt<Result>(
-    { address, wait }: { readonly address: string; readonly wait: Wait },
+    control: MonitoredAttempt,
+    wait: Wait,
     { path, kind, attempt }: RoutedCall<Result>,
     call: CallLimits,
   ): Promise<Result> {
     const started = performance.now();
-    let session: Connection['session'];
-    const control = new MonitoredAttempt(address, kind, call);
+    const { address } = control;
     try {
       this.#stalls.begin(control);
       const { deadline, signal } = call;
@@ -357,8 +363,7 @@ export class RoutedCalls {
         { deadline, signal, control },
         wait,
       );
-      session = connection.session;
-      control.session = session;
+      control.session = connection.session;
       control.mayHaveEffect = true;
       this.#table.wasReached = true;
       this.#discovery.remembered?.learnFrom(connection);
@@ -374,7 +379,7 @@ export class RoutedCalls {
       const failure = toCallError(error, kind.errorOf);
       // Ask this follower to forward future calls to the leader. Calls still try the leader first, and only fall back
       // to the follower if the leader is unreachable.
-      if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
+      if (control.session && failure.code === 'NOT_LEADER') control.session.forwards = true;
       if (isDefinitiveResponse(failure)) this.#recordSuccess(address, kind);
       else this.#recordFailure(address, kind, failure);
       this.trace(path, address, started, failure);
