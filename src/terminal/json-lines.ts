@@ -38,13 +38,12 @@ export function isJsonPrefix(text: string): boolean {
  * Pretty-prints JSON, which may be truncated. Only whitespace changes, because parsing and reserializing would round
  * large numbers. An object or array stays on one line if it fits in `lineCells`.
  */
-export function jsonLines(
+export function* jsonLines(
   json: string,
   width: number,
   lineCells: number = limits.lineCells,
-): readonly Line[] {
+): Generator<Line, void> {
   const tokens = tokenize(json);
-  const lines: Line[] = [];
   let depth = 0;
   for (let start = 0; start < tokens.length; ) {
     if (closes(tokens[start])) depth -= 1;
@@ -55,11 +54,10 @@ export function jsonLines(
       if (at > start && hasSpaceBefore(tokens, at)) line.push({ text: ' ', tone: 'normal' });
       line.push({ text: tokens[at] ?? '', tone: toneAt(tokens, at) });
     }
-    lines.push(line);
+    yield line;
     if (opens(tokens[end - 1])) depth += 1;
     start = end;
   }
-  return lines;
 }
 
 /** Highlights a JSON fragment without reformatting it. */

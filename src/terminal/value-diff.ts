@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isJson } from '../shared/formats/json.ts';
 import { findHunks, type Hunk, splitLines } from '../shared/text/diff-lines.ts';
 import { count, formatBytes } from '../shared/text/quantity.ts';
@@ -53,11 +54,10 @@ function compare(values: readonly (Uint8Array | undefined)[]) {
     return result(dumps.map((lines) => lines.map(textOf).filter(Boolean)));
   }
   if ([old, next].every((text) => text === '' || (/^\s*[[{]/.test(text) && isJson(text)))) {
-    const sides = [old, next].map((text) => jsonLines(text, limits.width, 0).map(textOf));
+    const sides = [old, next].map((text) => Array.from(jsonLines(text, limits.width, 0), textOf));
     // Ignore commas, so that appending a field does not also change the line above it.
     const fields = sides.map((lines) => lines.map((line) => line.replace(/,$/, '')));
-    const json = result(sides, fields);
-    if (json.hunks.length > 0 || old === next) return json;
+    if (old === next || !isDeepStrictEqual(fields[0], fields[1])) return result(sides, fields);
     notes.push(note('only the JSON formatting changed'));
   }
   if (values.every(Boolean) && old.endsWith('\n') !== next.endsWith('\n'))
@@ -65,18 +65,20 @@ function compare(values: readonly (Uint8Array | undefined)[]) {
   return result([old, next].map(splitLines));
 }
 
-function* hunkLines([old = [], next = []]: string[][], hunks: readonly Hunk[]): Generator<Line> {
+function* hunkLines([old = [], next = []]: string[][], hunks: Iterable<Hunk>): Generator<Line> {
   const context = (text: string): Line => [...plain('  '), ...elide({ text, tone: 'normal' })];
-  let shown = 0;
-  for (const [at, [fromA, toA, fromB, toB]] of hunks.entries()) {
+  let [changeEnd, contextEnd] = [0, 0];
+  for (const [fromA, toA, fromB, toB] of hunks) {
+    const shown = Math.min(contextEnd, fromB);
+    yield* next.slice(changeEnd, shown).map(context);
     const from = Math.max(fromB - limits.contextLines, shown);
     if (from > shown) yield note('...');
     yield* next.slice(from, fromB).map(context);
     yield* changedLines([old.slice(fromA, toA), next.slice(fromB, toB)]);
-    shown = Math.min(toB + limits.contextLines, hunks[at + 1]?.[2] ?? next.length);
-    yield* next.slice(toB, shown).map(context);
+    [changeEnd, contextEnd] = [toB, toB + limits.contextLines];
   }
-  if (hunks.length > 0 && shown < next.length) yield note('...');
+  yield* next.slice(changeEnd, contextEnd).map(context);
+  if (contextEnd > 0 && contextEnd < next.length) yield note('...');
 }
 
 /** Long words are split, so that a small change in a token or hash is still located. */
@@ -86,7 +88,7 @@ function changedLines(sides: string[][]): Line[] {
   const words = sides.map((lines) => lines.slice(0, limits.runLines).join('\n').match(word) ?? []);
   // Lines that replace nothing, or that nothing replaces, have no words to single out.
   const isPaired = sides.every(({ length }) => length > 0);
-  const hunks = isPaired ? findHunks(words[0] ?? [], words[1] ?? []) : [];
+  const hunks = isPaired ? [...findHunks(words[0] ?? [], words[1] ?? [])] : [];
   return sides.flatMap(({ length }, at) => {
     const [side, sign] = at === 0 ? (['removed', '- '] as const) : (['added', '+ '] as const);
     const isChanged = new Uint8Array(words[at]?.length ?? 0);

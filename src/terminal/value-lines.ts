@@ -49,7 +49,7 @@ export function formattedLines(
   if (format === 'hex') return hexLines(value.head, width);
   const text = decodedText(value) ?? Buffer.from(value.head).toString('latin1');
   if (format === 'json') {
-    return containsJson(value, text) ? jsonLines(text, width) : [plain('not JSON', 'dim')];
+    return containsJson(value, text) ? [...jsonLines(text, width)] : [plain('not JSON', 'dim')];
   }
   const yaml = format === 'yaml' ? asYaml(value, text) : undefined;
   return yaml ?? splitLines(text).map((line) => plain(line));

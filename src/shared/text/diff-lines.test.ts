@@ -30,7 +30,7 @@ it('finds hunks that turn one long list into the other', () => {
   fc.assert(
     fc.property(items, items, (a, b) => {
       const patched = [...a];
-      for (const [fromA, toA, fromB, toB] of findHunks(a, b).toReversed())
+      for (const [fromA, toA, fromB, toB] of [...findHunks(a, b)].reverse())
         patched.splice(fromA, toA - fromA, ...b.slice(fromB, toB));
       expect(patched).toEqual(b);
     }),

@@ -16,7 +16,7 @@ type Items = readonly string[];
 /** Returns the differing lines of two texts, prefixed with `-` or `+`. */
 export function diffLines(before: string, after: string): string[] {
   const [a, b] = [splitLines(before), splitLines(after)];
-  return findHunks(a, b, 'whole').flatMap(([fromA, toA, fromB, toB]) => [
+  return [...findHunks(a, b, 'whole')].flatMap(([fromA, toA, fromB, toB]) => [
     ...a.slice(fromA, toA).map((line) => `-${line}`),
     ...b.slice(fromB, toB).map((line) => `+${line}`),
   ]);
@@ -24,21 +24,25 @@ export function diffLines(before: string, after: string): string[] {
 
 /**
  * Trims the common prefix and suffix, then finds the longest common subsequence (LCS) of the rest. `split` halves long
- * inputs at an item that is unique in the second list, like patience diff.
+ * inputs at an item that is unique in the second list, like patience diff, and compares a part only when it is reached.
  */
-export function findHunks(allA: Items, allB: Items, mode: 'whole' | 'split' = 'split'): Hunk[] {
+export function* findHunks(
+  allA: Items,
+  allB: Items,
+  mode: 'whole' | 'split' = 'split',
+): Generator<Hunk, void> {
   const head = commonPrefixLength(allA, allB);
   const tail = commonPrefixLength(allA.slice(head).reverse(), allB.slice(head).reverse());
   const [a, b] = [allA.slice(head, allA.length - tail), allB.slice(head, allB.length - tail)];
   const cellsMax = mode === 'whole' ? limits.cellsMax : limits.partCellsMax;
-  if (a.length * b.length <= cellsMax) return shift(exactHunks(a, b), head, head);
+  if (a.length * b.length <= cellsMax) return yield* shift(exactHunks(a, b), head, head);
   const middle = Math.ceil(a.length / 2);
   const candidates = mode === 'whole' ? [] : a.slice(middle, middle + limits.anchorCandidates);
   const anchor = candidates.find((one) => b.includes(one) && b.indexOf(one) === b.lastIndexOf(one));
-  if (anchor === undefined) return shift([[0, a.length, 0, b.length]], head, head);
+  if (anchor === undefined) return yield* shift([[0, a.length, 0, b.length]], head, head);
   const [i, j] = [a.indexOf(anchor, middle), b.indexOf(anchor)];
-  const first = shift(findHunks(a.slice(0, i), b.slice(0, j)), head, head);
-  return first.concat(shift(findHunks(a.slice(i), b.slice(j)), head + i, head + j));
+  yield* shift(findHunks(a.slice(0, i), b.slice(0, j)), head, head);
+  yield* shift(findHunks(a.slice(i), b.slice(j)), head + i, head + j);
 }
 
 function exactHunks(a: Items, b: Items): Hunk[] {
@@ -72,8 +76,8 @@ function commonLengths(a: Items, b: Items): Uint32Array {
   return lengths;
 }
 
-function shift(hunks: readonly Hunk[], i: number, j: number): Hunk[] {
-  return hunks.map(([fromA, toA, fromB, toB]) => [fromA + i, toA + i, fromB + j, toB + j]);
+function* shift(hunks: Iterable<Hunk>, i: number, j: number): Generator<Hunk, void> {
+  for (const [fromA, toA, fromB, toB] of hunks) yield [fromA + i, toA + i, fromB + j, toB + j];
 }
 
 export function splitLines(text: string): string[] {
