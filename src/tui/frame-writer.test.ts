@@ -103,6 +103,13 @@ it('keeps every border in place, whatever width the terminal gives the text', as
   );
 });
 
+it('keeps the borders in place where a dialog covers part of a three-cell character', async () => {
+  for (const text of ['বাং', 'aবাং', 'aaবাং']) {
+    const rows = borders(await draw([stateWith(text.padEnd(40, 'বাং'), overlays[2])], 1));
+    expect(rows.filter((row) => row[0] !== ' ' && row.at(-1) === ' ')).toEqual([]);
+  }
+});
+
 it('lets text that is wider than expected use the padding after it', async () => {
   const terminal = await draw([stateWith(hindi, overlays[1])], 2);
   expect(terminal.text()).toContain(`┃ ${hindi}  `);

@@ -35,14 +35,15 @@ export function Dashboard({
 }): ReactNode {
   const { setup, ui } = state;
   const { charset } = setup;
-  const theme = useMemo(() => ({ charset, colors }), [charset, colors]);
+  const isCovered = ui.dialog !== undefined && ui.dialog.type !== 'help';
+  const theme = useMemo(() => ({ charset, colors, isCovered }), [charset, colors, isCovered]);
   const { columns: width, rows: height } = ui.size;
   if (isTiny(state)) {
     const text = ui.notice?.armsQuit ? ui.notice.text : oneLine(state, width);
     return <Row line={plain(text)} width={width} />;
   }
   const dataTheme =
-    state.connection.type === 'stale' ? ({ charset, colors: 'faded' } as const) : theme;
+    state.connection.type === 'stale' ? ({ ...theme, colors: 'faded' } as const) : theme;
   return (
     <ThemeContext value={theme}>
       <Box flexDirection="column" width={width} height={height}>
@@ -58,12 +59,14 @@ export function Dashboard({
           </Box>
         ))}
         <Footer {...footerProps(state)} />
-        <Dialog
-          dialog={ui.dialog}
-          size={ui.size}
-          setup={setup}
-          hasDraft={ui.prompt !== undefined}
-        />
+        <ThemeContext value={{ charset, colors }}>
+          <Dialog
+            dialog={ui.dialog}
+            size={ui.size}
+            setup={setup}
+            hasDraft={ui.prompt !== undefined}
+          />
+        </ThemeContext>
       </Box>
     </ThemeContext>
   );

@@ -2,7 +2,7 @@ import { Text } from 'ink';
 import { type ReactNode, use } from 'react';
 import { clip, graphemesOf, printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import type { Prompt } from '../state/state.ts';
-import { ThemeContext, useStyle } from './theme.ts';
+import { ThemeContext, useCoverable, useStyle } from './theme.ts';
 
 interface InputLineProps {
   readonly label: string;
@@ -21,8 +21,9 @@ export function InputLine({
 }: InputLineProps): ReactNode {
   const { charset } = use(ThemeContext);
   const styleOf = useStyle();
+  const coverable = useCoverable();
   const shown = (some: string, cells: number): string =>
-    clip(printableInput(some, charset), cells, charset);
+    coverable(clip(printableInput(some, charset), cells, charset));
   const name = shown(label, Math.floor(width / 2));
   const characters = [...text];
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
@@ -32,7 +33,7 @@ export function InputLine({
   const kept = graphemesOf(typed).map((one) => printableInput(one, charset));
   while (kept.length > 0 && widthOf(kept.join('')) > (isRejected ? available / 2 : available))
     kept.shift();
-  const before = kept.join('');
+  const before = coverable(kept.join(''));
   const after = shown(
     characters.slice(cursor + 1, cursor + width).join(''),
     available - widthOf(before),

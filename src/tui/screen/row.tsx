@@ -3,7 +3,7 @@ import { Text } from 'ink';
 import { memo, type ReactNode, use } from 'react';
 import type { Line } from '../../terminal/styled-text.ts';
 import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
-import { ThemeContext, useStyle } from './theme.ts';
+import { ThemeContext, useCoverable, useStyle } from './theme.ts';
 
 interface RowProps {
   readonly line: Line;
@@ -17,9 +17,10 @@ export const Row = memo(
   function Row({ line, width, inverse = false }: RowProps): ReactNode {
     const { charset } = use(ThemeContext);
     const styleOf = useStyle();
+    const coverable = useCoverable();
     let left = width;
     const spans = line.map(({ text, tone }, at) => {
-      const shown = clip(printable(text, charset), left, charset);
+      const shown = coverable(clip(printable(text, charset), left, charset));
       left -= widthOf(shown);
       return tone === 'normal' ? (
         shown
