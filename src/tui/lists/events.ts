@@ -13,7 +13,7 @@ export interface EventRow extends WireEvent {
   readonly timeMs: number;
   /** All nodes that reported this event within a few seconds of each other. */
   readonly seenBy: readonly string[];
-  /** The reports that were merged into this one, which have their own times and fields. */
+  /** The reports that were merged into this event, which have their own times and fields. */
   readonly merged?: readonly EventRow[];
 }
 

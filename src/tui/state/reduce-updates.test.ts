@@ -11,12 +11,12 @@ function shortOf(events: readonly EventRow[]): readonly string[] {
 }
 
 describe('mergeEvents', () => {
-  it('merges near-simultaneous reports from several nodes, keeping the cause', () => {
+  it('merges near-simultaneous reports from several nodes, keeping the cause and the earliest time', () => {
     const merged = mergeEvents(
       [told('n2', 1000, 'n1 leads')],
       [told('n3', 5000, 'n1 leads'), told('n1', 900, 'n1 leads', 'a majority')],
     );
-    expect(shortOf(merged)).toEqual(['1000 n1 leads n2+n1+n3']);
+    expect(shortOf(merged)).toEqual(['900 n1 leads n1+n2+n3']);
     expect(merged[0]?.cause).toBe('a majority');
   });
 
@@ -31,6 +31,21 @@ describe('mergeEvents', () => {
       '1002 n2 leads n2',
       '20000 n1 leads n2',
     ]);
+  });
+
+  it("gives the same result for any order of the nodes' streams", () => {
+    const [late, early, earliest] = [
+      [told('n1', 24_000, 'n2 leads')],
+      [told('n2', 1001, 'n2 leads')],
+      [told('n3', 1000, 'n2 leads')],
+    ];
+    const expected = ['1000 n2 leads n3+n2', '24000 n2 leads n1'];
+    expect(shortOf([late, early, earliest].reduce<readonly EventRow[]>(mergeEvents, []))).toEqual(
+      expected,
+    );
+    expect(shortOf([earliest, early, late].reduce<readonly EventRow[]>(mergeEvents, []))).toEqual(
+      expected,
+    );
   });
 
   it('deduplicates a redelivered event', () => {

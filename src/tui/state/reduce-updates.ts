@@ -221,14 +221,18 @@ function toStaleConnection(
   return { ...disconnection, type: 'stale', sinceMs };
 }
 
-/** Merges both lists, oldest first. Reports of the same event by several nodes become one event. */
+/**
+ * Merges both lists, oldest first. Reports of the same event by several nodes become one event. Starts again from the
+ * single reports, so that the result does not depend on the order in which the nodes' streams arrive.
+ */
 export function mergeEvents(
   known: readonly EventRow[],
   added: readonly EventRow[],
 ): readonly EventRow[] {
-  const rows = [...known];
-  const latest = new Map(rows.map((event, at) => [contentOf(event), at]));
-  for (const event of added.toSorted(byTime)) {
+  const reports = [...known, ...added].flatMap((event) => event.merged ?? event);
+  const rows: EventRow[] = [];
+  const latest = new Map<string, number>();
+  for (const event of new Map(reports.sort(byTime).map((one) => [one.id, one])).values()) {
     const content = contentOf(event);
     const at = latest.get(content);
     const same = at === undefined ? undefined : rows[at];
@@ -245,7 +249,7 @@ export function mergeEvents(
     rows.push(event);
   }
   // Drop routine notices first, so that a slow disk cannot push out failovers.
-  const notices = rows.sort(byTime).filter(isRoutine);
+  const notices = rows.filter(isRoutine);
   const dropped = new Set(notices.slice(0, Math.max(rows.length - limits.eventsMax, 0)));
   return rows.filter((row) => !dropped.has(row)).slice(-limits.eventsMax);
 }
@@ -258,11 +262,8 @@ function byTime(left: EventRow, right: EventRow): number {
   return left.timeMs - right.timeMs;
 }
 
-/**
- * Whether two reports are the same event. Identical reports from one node are separate events unless their IDs match.
- */
+/** Whether two reports are the same event. Identical reports from one node are separate events. */
 function isSame(first: EventRow, second: EventRow): boolean {
-  if (first.id === second.id) return true;
   if (Math.abs(second.timeMs - first.timeMs) > limits.mergeWindowMs) return false;
   return !second.seenBy.every((reporter) => first.seenBy.includes(reporter));
 }
@@ -281,10 +282,9 @@ function followsFailure(
 }
 
 function mergeEvent(first: EventRow, second: EventRow): EventRow {
-  if (first.id === second.id) return first;
   return {
     ...first,
-    merged: [...(first.merged ?? []), second],
+    merged: [...(first.merged ?? [first]), second],
     seenBy: [...new Set([...first.seenBy, ...second.seenBy])],
     cause: first.cause ?? second.cause,
   };
