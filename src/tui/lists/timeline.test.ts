@@ -151,6 +151,36 @@ it('does not report a restarted leader as unreachable', () => {
   ).toEqual(['n1 is the leader', 'n1 started', 'n2 elected at 14:00:09']);
 });
 
+it('says that a link came back, not a node, if only one node had missed it', () => {
+  expect(
+    timelineTexts([
+      '0|n2|member-failed|n1 failed||code=gossip-failed&node=n1&address=h:1',
+      '500|n1,n3|member-failed|n2 failed||code=gossip-failed&node=n2&address=h:1',
+      '15000|n3|member-failed|n1 failed||code=gossip-failed&node=n1&address=h:1',
+      '40000|n1,n3|member-join|n2 joined||code=gossip-joined&node=n2&address=h:1',
+      '40100|n2|member-join|n1 joined||code=gossip-joined&node=n1&address=h:1',
+      '60000|n3|member-join|n1 joined||code=gossip-joined&node=n1&address=h:1',
+    ]),
+  ).toEqual([
+    'n2 cannot reach n1',
+    'n2 is unreachable',
+    'n3 cannot reach n1',
+    'n2 is back',
+    'n2 can reach n1 again',
+    'n3 can reach n1 again',
+  ]);
+});
+
+it('gives the time without a leader if only a follower remembers the election', () => {
+  expect(
+    timelineTexts([
+      '0|n2|leader|n1 leads term 4||term=4&leader=n1',
+      '9000|n2|leader|no leader is known in term 4||term=4&leader=&silent_ms=1000',
+      '66000|n2|leader|n3 leads term 5||term=5&leader=n3',
+    ]),
+  ).toContain('n3 is the leader; n2 had none for 58 s');
+});
+
 it('counts repeats, clears alarms, and passes unknown events through', () => {
   expect(
     timelineTexts([

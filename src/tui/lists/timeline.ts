@@ -1,4 +1,4 @@
-import { type ClusterEvent, methodName } from '../../shared/events/cluster-event.ts';
+import { methodName } from '../../shared/events/cluster-event.ts';
 import { decodeEvent } from '../../shared/events/event-codec.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
@@ -7,25 +7,17 @@ import { type EventRow, eventTone, formatSpan, isRoutine } from './events.ts';
 import { findOutages, type Outage } from './outages.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
-
-const limits = {
-  /** Maximum time between events that are grouped as one operation, such as the stop and start of a restart. */
-  stepMs: 10_000,
-  /**
-   * Window for grouping related startup or failure events. Long enough for nodes to discover each other after startup,
-   * and for gossip to detect a failure.
-   */
-  settleMs: 30_000,
-  /** Maximum time between repeats of an event for them to be collapsed into one timeline entry. */
-  repeatMs: 20 * 60_000,
-  /**
-   * If a node loses contact with the leader for less than this duration, the timeline treats it as a reconnect and does
-   * not report it.
-   */
-  reconnectMs: 1000,
-  /** An outage up to this long is an ordinary failover, which the entry for its election reports. */
-  failoverMs: 3000,
-} as const;
+import {
+  absorb,
+  addEntry,
+  type Line,
+  limits,
+  type Report,
+  recent,
+  reporters,
+  rewrite,
+  type Timeline,
+} from './timeline-builder.ts';
 
 /** A timeline entry, which may summarize many events reported by different nodes. */
 export interface TimelineEntry {
@@ -38,7 +30,7 @@ export interface TimelineEntry {
    * Set if `text` includes the time of a leader election: `alone` if the election is all that `text` reports, and
    * `included` if it also reports something else.
    */
-  readonly electionTime?: 'alone' | 'included' | undefined;
+  readonly electionTime?: Line['electionTime'];
   /** Newest first. */
   readonly events: readonly EventRow[];
 }
@@ -64,6 +56,7 @@ export function buildTimeline(
     lines: new Set(),
     latest: new Map(),
     absent: new Map(),
+    brokenLinks: new Set(),
     failovers: outages.filter(isFailover),
     index: 1,
   };
@@ -79,41 +72,6 @@ export function buildTimeline(
 function isFailover({ fromMs, toMs = Number.POSITIVE_INFINITY, onset, term }: Outage): boolean {
   if (onset === 'started' && term) return false;
   return toMs - fromMs < (onset === 'exact' && term ? limits.failoverMs : limits.reconnectMs);
-}
-
-type Report = EventRow & (ClusterEvent | { readonly code: 'unknown' });
-
-/** A timeline entry under construction, which later events may still update. Its events are ordered oldest first. */
-interface Line {
-  readonly id: string;
-  timeMs: number;
-  text: string;
-  tone: Tone;
-  electionTime?: TimelineEntry['electionTime'];
-  /** The node that took over from a stopped leader. */
-  successor?: string;
-  isRemoval?: boolean;
-  /** The user shown in the text as having requested the change. */
-  requester?: string | undefined;
-  readonly events: Report[];
-}
-
-/** State accumulated while replaying the events. */
-interface Timeline {
-  readonly lines: Set<Line>;
-  /** The latest timeline entry for each topic, such as "start n1". */
-  readonly latest: Map<string, Line>;
-  /** Maps each node that is down to the timeline entry that reported it. */
-  readonly absent: Map<string, Line>;
-  /**
-   * The log index of the latest Raft membership change. Starts at 1, the bootstrap configuration, which the timeline
-   * shows as part of cluster startup.
-   */
-  index: number;
-  leader?: { readonly id: string; readonly term: number; readonly line: Line };
-  /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
-  leaderLoss?: Line | undefined;
-  readonly failovers: readonly Outage[];
 }
 
 function lineFor(timeline: Timeline, event: Report): Line {
@@ -244,8 +202,9 @@ function onElected(
   const { fromMs, toMs } =
     timeline.failovers.find((one) => one.term === term && one.onset === 'exact') ?? {};
   const text =
-    fromMs && toMs ? `${summary}, after ${formatSpan(toMs - fromMs)} without a leader` : summary;
-
+    fromMs && toMs
+      ? `${summary}, after ${formatSpan(toMs - fromMs)} without a leader`
+      : `${summary}${followerWait(event, leaderLoss)}`;
   if (event.timeMs - leaderLoss.timeMs > limits.stepMs) {
     // After a long outage, give the election a separate entry, so that the newest-first timeline shows it above the
     // events that occurred during the outage.
@@ -263,6 +222,14 @@ function onElected(
   }
   timeline.absent.set(before, leaderLoss);
   return rewrite(leaderLoss, `${before} is unreachable; ${text}`, 'warning');
+}
+
+/** Without the winner's report, the cluster's outage is unknown, but a follower's own wait is not. */
+function followerWait(event: Report, leaderLoss: Line): string {
+  const [node = ''] = event.seenBy;
+  const losses = leaderLoss.events.filter(({ seenBy }) => seenBy.includes(node));
+  if (event.cause !== undefined || losses.length === 0) return '';
+  return `; ${node} had none for ${formatSpan(event.timeMs - Math.min(...losses.map(lastContactMs)))}`;
 }
 
 /** Whether the timeline has not yet reported the former leader as down or restarted. */
@@ -306,7 +273,11 @@ function nodeStarted(timeline: Timeline, event: Report, node: string): Line {
 function nodeDown(timeline: Timeline, event: Report, node: string): Line {
   const { type, timeMs } = event;
   const absence = timeline.absent.get(node);
-  const isReported = type !== 'stop' && timeMs - (absence?.timeMs ?? 0) < limits.settleMs;
+  // A much later report is a second failure, which does not show that the node was down at the first.
+  const windowMs = absence?.isOneSided ? limits.stepMs : limits.settleMs;
+  const isReported = type !== 'stop' && timeMs - (absence?.timeMs ?? 0) < windowMs;
+  if (type === 'member-failed')
+    for (const reporter of event.seenBy) timeline.brokenLinks.add(`${reporter} ${node}`);
   const known = removalOf(timeline, node) ?? (isReported ? absence : undefined);
   const line =
     known ?? addEntry(timeline, event, { text: formatEvent(event), topic: `${type} ${node}` });
@@ -314,14 +285,10 @@ function nodeDown(timeline: Timeline, event: Report, node: string): Line {
   if (known === undefined && type === 'stop')
     return rewrite(line, `${node} was stopped`, 'warning');
   if ((line.events[0] ?? event).type !== 'member-failed') return line;
-  // If only one node reports the failure, show "A cannot reach B" rather than "B is unreachable", because A may be the
-  // partitioned node.
   const who = reporters([...line.events, event]);
-  return rewrite(
-    line,
-    who.includes(',') ? `${node} is unreachable` : `${who} cannot reach ${node}`,
-    'bad',
-  );
+  line.isOneSided = !who.includes(',');
+  const text = line.isOneSided ? `${who} cannot reach ${node}` : `${node} is unreachable`;
+  return rewrite(line, text, 'bad');
 }
 
 /**
@@ -335,14 +302,21 @@ function removalOf(timeline: Timeline, node: string): Line | undefined {
 
 function nodeUp(timeline: Timeline, event: Report, node: string): Line {
   const topic = `back ${node}`;
-  if (timeline.absent.delete(node))
+  const who = event.seenBy.filter((id) => timeline.brokenLinks.delete(`${id} ${node}`)).sort();
+  const absence = timeline.absent.get(node);
+  timeline.absent.delete(node);
+  if (absence && !absence.isOneSided)
     return addEntry(timeline, event, { text: `${node} is back`, tone: 'good', topic });
+  const entry =
+    who.length > 0
+      ? { text: `${who.join(', ')} can reach ${node} again`, tone: 'good' as const }
+      : { text: formatEvent(event) };
   return (
     recent(timeline, event, topic) ??
     recent(timeline, event, `start ${node}`, limits.settleMs) ??
     // A starting node reports every other node as newly joined, so merge those events into its startup entry.
     recent(timeline, event, `start ${event.seenBy[0]}`, limits.settleMs) ??
-    addEntry(timeline, event, { text: formatEvent(event), topic })
+    addEntry(timeline, event, { ...entry, topic })
   );
 }
 
@@ -454,41 +428,6 @@ function mergeRepeat(timeline: Timeline, event: Report): Line {
     `${line.events.length + 1} ${noun ? `${noun}, ${last}` : 'times'}: ${text}`,
     line.tone,
   );
-}
-
-function addEntry(
-  timeline: Timeline,
-  { id, timeMs }: Report,
-  { text = '', tone = 'normal', topic = '' }: { text?: string; tone?: Tone; topic?: string },
-): Line {
-  const line = { id, timeMs, text, tone, events: [] };
-  timeline.lines.add(line);
-  timeline.latest.set(topic, line);
-  return line;
-}
-
-function recent(
-  timeline: Timeline,
-  event: Report,
-  topic: string,
-  ms: number = limits.stepMs,
-): Line | undefined {
-  const line = timeline.latest.get(topic);
-  return line && timeline.lines.has(line) && event.timeMs - line.timeMs <= ms ? line : undefined;
-}
-
-function rewrite(line: Line, text: string, tone: Tone): Line {
-  return Object.assign(line, { text, tone });
-}
-
-function absorb(timeline: Timeline, line: Line, part: Line): Line {
-  timeline.lines.delete(part);
-  line.events.push(...part.events);
-  return line;
-}
-
-function reporters(events: readonly Report[]): string {
-  return [...new Set(events.flatMap(({ seenBy }) => seenBy))].sort().join(', ');
 }
 
 function newestFirst(left: { timeMs: number }, right: { timeMs: number }): number {
