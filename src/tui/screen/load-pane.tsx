@@ -92,9 +92,10 @@ export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPanePr
   const period = { endSecond: summary.endSecond, seconds, electionSeconds: rest.electionSeconds };
   const axis =
     available > charts.length ? timeAxis(period, width - 2 * limits.labelCells, charset) : [];
+  const errors = p50Us > 0 || recentErrorShare > 0 ? formatShare(recentErrorShare) : '-';
   const foot = [
     ...plain(` p50 ${formatLatency(p50Us)}  p99 ${formatLatency(p99Us)} `, 'dim'),
-    ...plain(` errors ${formatShare(recentErrorShare)} `, recentErrorShare > 0 ? 'bad' : 'dim'),
+    ...plain(` errors ${errors} `, recentErrorShare > 0 ? 'bad' : 'dim'),
     ...plain(axis.length > 1 ? ` ${electionMarks[charset]} election ` : '', 'leader'),
     ...plain(kinds ? ` max event loop delay ${formatLatency(summary.loopDelayUs)} ` : '', 'dim'),
   ];

@@ -14,6 +14,7 @@ import {
 } from '../lists/table.ts';
 import { timelineColumns } from '../lists/timeline.ts';
 import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
+import { staleAgeMs } from './staleness.ts';
 import type { DashboardState, ListView } from './state.ts';
 import { revisionTimeLookup } from './time-or-revision.ts';
 
@@ -90,9 +91,9 @@ export function buildList(state: DashboardState, view: ListView): List {
         changeId,
       );
     case 'leases':
-      return list(leases, leaseColumns(nowMs), ({ id }) => `${id}`);
+      return list(leases, leaseColumns(leasesAtMs(state)), ({ id }) => `${id}`);
     case 'locks':
-      return list(locks, lockColumns(nowMs, showsValues(state)), ({ key }) => key);
+      return list(locks, lockColumns(leasesAtMs(state), showsValues(state)), ({ key }) => key);
     case 'clients':
       return list(clients?.rows, clientColumns, ({ id }) => id, clients?.total);
   }
@@ -194,4 +195,9 @@ function selectedIndexOf(state: DashboardState, view: ListView, ids: readonly st
   const index = selectedId === undefined ? -1 : ids.indexOf(selectedId);
   if (index >= 0 || ids.length === 0) return index;
   return view === 'keys' && ui.keys.anchor.type === 'last' ? ids.length - 1 : 0;
+}
+
+/** Stale leases do not count down, because their holders may have renewed them since. */
+function leasesAtMs(state: DashboardState): number {
+  return state.nowMs - (staleAgeMs(state, 'leases') ?? 0);
 }

@@ -3,9 +3,11 @@ import {
   arrive,
   exampleCluster,
   exampleDashboard,
+  exampleDetails,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
 import type { Update } from './actions.ts';
+import { buildList } from './lists.ts';
 import { staleAgeMs } from './staleness.ts';
 
 function clusterAt(atMs: number, leaderId: string | undefined): Update {
@@ -24,4 +26,13 @@ it('dates watched data from the start of an outage, and polled data from its las
   expect(staleAgeMs(lost, 'keys')).toBe(3000);
   expect(staleAgeMs(lost, 'leases')).toBe(53_000);
   expect(staleAgeMs(lost, 'events')).toBeUndefined();
+});
+
+it.each(['leases', 'locks'] as const)('does not count down stale %s', (view) => {
+  const dashboard = exampleDashboard({ size: { columns: 80, rows: 24 } });
+  const read = arrive(dashboard, exampleNowMs, exampleDetails);
+  const lostMs = exampleNowMs + 70_000;
+  const lost = arrive(read, lostMs, [clusterAt(lostMs, undefined)]);
+  const { header, rows } = buildList(lost, view).renderTable({ width: 200, from: 0, to: 1 });
+  expect(rows[0]?.[header.findIndex((name) => name.includes('LEFT'))]?.text.trim()).toBe('30s');
 });
