@@ -49,7 +49,7 @@ const table: readonly (readonly [
       pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] },
     },
     [
-      'critical|there is no leader: writes are unavailable|term 7, 3 of 3 voters in contact, 2 needed|check the network between the nodes: this client can reach n3, but n1 cannot',
+      'critical|there is no leader: writes are unavailable|term 7, 2 of 3 voters in contact as seen by n1, 2 needed|check the network between the nodes: this client can reach n3, but n1 cannot',
     ],
   ],
   [

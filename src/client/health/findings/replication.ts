@@ -219,7 +219,7 @@ function leaderFinding(facts: HealthContext): Finding {
     code: 'no-leader',
     severity: 'critical',
     what: 'there is no leader: writes are unavailable',
-    evidence: `term ${status.term}, ${votersText(facts)}`,
+    evidence: `term ${status.term}, ${cutOffText(facts) ?? votersText(facts)}`,
     fix: noLeaderFix(facts),
     check: 'leader',
   };
@@ -235,11 +235,22 @@ function votersText(facts: HealthContext): string {
   return `${healthyVotersText(facts.quorum)}, ${facts.quorum.needed} needed${states.join('')}`;
 }
 
+/** The members that answer this client, but not the node whose gossip list it has. */
+function cutOffMembers({ members, nodes }: HealthContext): MemberDetails[] {
+  return members.filter(({ id, gossip }) => gossip === 'failed' && nodes.has(id));
+}
+
+/** In a partition, voters that answer this client are not in contact with each other. */
+function cutOffText(facts: HealthContext): string | undefined {
+  const { voters, inContact, needed, failureTolerance } = facts.quorum;
+  const cutOff = cutOffMembers(facts).filter(isVoter).length;
+  if (cutOff === 0 || failureTolerance < 0) return undefined;
+  return `${inContact - cutOff} of ${count(voters, 'voter')} in contact as seen by ${facts.pool?.nodeId}, ${needed} needed`;
+}
+
 function noLeaderFix(facts: HealthContext): string {
   if (facts.quorum.failureTolerance >= 0) {
-    const cutOff = facts.members.filter(
-      ({ id, gossip }) => gossip === 'failed' && facts.nodes.has(id),
-    );
+    const cutOff = cutOffMembers(facts);
     if (cutOff.length === 0) return 'mokv wait --leader';
     return `check the network between the nodes: this client can reach ${idsOf(cutOff).join(', ')}, but ${facts.pool?.nodeId} cannot`;
   }
