@@ -132,7 +132,7 @@ function measureContact({ status: { role, peers }, maxContact }: Input): Measure
   if (role !== 'leader') return { text: 'unknown', value: 0 };
   const value = Math.max(0, ...peers.map(({ lastContactMs }) => lastContactMs ?? 0));
   const silent = peers.flatMap(({ id, lastContactMs }) => {
-    if (lastContactMs == null) return `${id} has not responded since the election`;
+    if (lastContactMs == null) return `${id} has never responded to this leader`;
     return lastContactMs > maxContact
       ? `${id} has not responded for ${formatShortDuration(lastContactMs)}`
       : [];

@@ -60,9 +60,9 @@ it('suggests reconnecting before recovery if a node without a quorum has a new a
   expect(assess(view).problems[0]?.fix).toMatch(/mokv gossip join.*mokv data recover/);
 });
 
-it('says that a voter has been silent since the election, not that it never responded', () => {
+it('limits its claim that a voter never responded to the current leader', () => {
   const peers = [example.peer(2), example.peer(3, { lastContactMs: null })];
   const nodes = { n1: example.status, n2: example.node(2) };
   const [first] = assess(example.viewOf({ status: { ...example.status, peers }, nodes })).problems;
-  expect(first?.evidence).toContain('no response at 10.0.0.3:8400 since n1 became leader');
+  expect(first?.evidence).toContain('never responded to this leader at 10.0.0.3:8400');
 });

@@ -136,10 +136,10 @@ function describeUnresponsive({ status, failures }: HealthContext, member: Membe
   if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
   const contact =
     contact_ms === null
-      ? `no response at ${addr} since ${status.nodeId} became leader`
-      : `no response for ${formatShortDuration(contact_ms)} at ${addr}`;
+      ? 'never responded to this leader'
+      : `no response for ${formatShortDuration(contact_ms)}`;
   const alive = gossip === 'alive' ? ', though gossip lists it as alive' : '';
-  return `${contact}${alive}${failure ? `; from this client: ${failure}` : ''}`;
+  return `${contact} at ${addr}${alive}${failure ? `; from this client: ${failure}` : ''}`;
 }
 
 /**
