@@ -66,3 +66,17 @@ it('limits its claim that a voter never responded to the current leader', () => 
   const [first] = assess(example.viewOf({ status: { ...example.status, peers }, nodes })).problems;
   expect(first?.evidence).toContain('never responded to this leader at 10.0.0.3:8400');
 });
+
+it('names the unreachable voters in a partition too', () => {
+  const { member, node, pool } = example;
+  const status = { ...example.status, role: 'candidate', leaderId: '', peers: [] };
+  const members = [member(1), member(2, { status: 'failed' }), member(3, { status: 'failed' })];
+  const view = example.viewOf({
+    status,
+    pool: { ...pool, members },
+    nodes: { n1: status, n2: node(2) },
+  });
+  expect(assess(view).problems[0]?.evidence).toBe(
+    'term 7, 1 of 3 voters in contact as seen by n1, 2 needed; unreachable: n3',
+  );
+});

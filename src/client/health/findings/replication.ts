@@ -219,7 +219,7 @@ function leaderFinding(facts: HealthContext): Finding {
     code: 'no-leader',
     severity: 'critical',
     what: 'there is no leader: writes are unavailable',
-    evidence: `term ${status.term}, ${cutOffText(facts) ?? votersText(facts)}`,
+    evidence: `term ${status.term}, ${votersText(facts, contactText(facts))}`,
     fix: noLeaderFix(facts),
     check: 'leader',
   };
@@ -229,10 +229,10 @@ function unhealthyVoters({ members }: HealthContext): MemberDetails[] {
   return members.filter((member) => isVoter(member) && !meetsLevel('healthy', member.state));
 }
 
-function votersText(facts: HealthContext): string {
+function votersText(facts: HealthContext, counted = healthyVotersText(facts.quorum)): string {
   const byState = Map.groupBy(unhealthyVoters(facts), ({ state }) => state);
   const states = [...byState].map(([state, group]) => `; ${state}: ${idsOf(group).join(', ')}`);
-  return `${healthyVotersText(facts.quorum)}, ${facts.quorum.needed} needed${states.join('')}`;
+  return `${counted}, ${facts.quorum.needed} needed${states.join('')}`;
 }
 
 /** The members that answer this client, but not the node whose gossip list it has. */
@@ -241,11 +241,13 @@ function cutOffMembers({ members, nodes }: HealthContext): MemberDetails[] {
 }
 
 /** In a partition, voters that answer this client are not in contact with each other. */
-function cutOffText(facts: HealthContext): string | undefined {
-  const { voters, inContact, needed, failureTolerance } = facts.quorum;
-  const cutOff = cutOffMembers(facts).filter(isVoter).length;
+function contactText(facts: HealthContext): string | undefined {
+  const { voters, inContact, failureTolerance } = facts.quorum;
+  const cutOff = cutOffMembers(facts).filter(
+    (one) => isVoter(one) && meetsLevel('inContact', one.state),
+  ).length;
   if (cutOff === 0 || failureTolerance < 0) return undefined;
-  return `${inContact - cutOff} of ${count(voters, 'voter')} in contact as seen by ${facts.pool?.nodeId}, ${needed} needed`;
+  return `${inContact - cutOff} of ${count(voters, 'voter')} in contact as seen by ${facts.pool?.nodeId}`;
 }
 
 function noLeaderFix(facts: HealthContext): string {
