@@ -181,6 +181,16 @@ it('gives the time without a leader if only a follower remembers the election', 
   ).toContain('n3 is the leader; n2 had none for 58 s');
 });
 
+it('does not say that the replacement of a removed node started again', () => {
+  expect(
+    timelineTexts([
+      '0|n1|start|n1 started, mokv 0.3.0',
+      '60000|n2,n3|configuration|n1 was removed||code=member-removed&node=n1&index=9',
+      '90000|n1|start|n1 started, mokv 0.3.0',
+    ]),
+  ).toEqual(['n1 started', 'n1 was removed', 'n1 started']);
+});
+
 it('counts repeats, clears alarms, and passes unknown events through', () => {
   expect(
     timelineTexts([

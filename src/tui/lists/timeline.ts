@@ -260,8 +260,11 @@ function nodeStarted(timeline: Timeline, event: Report, node: string): Line {
     const takeover = stop.successor ? `; ${stop.successor} took over as leader` : '';
     return rewrite(stop, `${node} was restarted${takeover}`, 'normal');
   }
-  if (wasAbsent || timeline.latest.has(topic))
-    return addEntry(timeline, event, { text: `${node} started again`, tone: 'good', topic });
+  if (wasAbsent || timeline.latest.has(topic)) {
+    // After a removal, the name may belong to a replacement.
+    const text = removalOf(timeline, node) ? `${node} started` : `${node} started again`;
+    return addEntry(timeline, event, { text, tone: 'good', topic });
+  }
   const line =
     recent(timeline, event, 'start', limits.settleMs) ??
     addEntry(timeline, event, { tone: 'good', topic: 'start' });
