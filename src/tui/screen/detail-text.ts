@@ -13,7 +13,7 @@ import type { KeyEntry } from '../lists/keys.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { KeyVersion } from '../state/model.ts';
 import { hasViewFocus, lastRevision, listedVersions, showsValues } from '../state/selectors.ts';
-import { outageOf } from '../state/staleness.ts';
+import { outageOf, readAtMs } from '../state/staleness.ts';
 import type { DashboardState, Detail, OpenChange } from '../state/state.ts';
 import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
@@ -103,7 +103,7 @@ function keyLines(
   const entry = listedEntry(state, key);
   if (entry !== undefined)
     return [
-      plain(formatKeyMetadata(entry, format, state.nowMs).join('  '), 'dim'),
+      plain(formatKeyMetadata(entry, format, readAtMs(state, 'keys')).join('  '), 'dim'),
       ...renderValueLines(state, entry.value, format, width),
     ];
   if (detail?.key !== key) return [plain('loading', 'dim')];
@@ -115,7 +115,7 @@ function keyLines(
   if (item === undefined) return [plain('key not found', 'warning'), ...past];
   const available = { width: width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), available);
-  const facts = formatKeyMetadata(item, format, state.nowMs).join('  ');
+  const facts = formatKeyMetadata(item, format, readAtMs(state, 'keyDetail')).join('  ');
   return [
     // Repeat a long name in full, because the title truncates it.
     ...(name.length > 1 ? name : []),

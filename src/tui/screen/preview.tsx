@@ -8,6 +8,7 @@ import type { ValueFormat } from '../../terminal/value-preview.ts';
 import { type KeyEntry, nameOf } from '../lists/keys.ts';
 import { entryId, folderList, selectedEntry } from '../state/lists.ts';
 import { valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
+import { readAtMs } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';
 import { paneStatus } from '../state/status-text.ts';
 import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
@@ -72,7 +73,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     height,
   );
   const facts = [
-    ...formatKeyMetadata(entry, 'auto', state.nowMs),
+    ...formatKeyMetadata(entry, 'auto', readAtMs(state, 'keys')),
     ...(lines.length > height ? ['Enter shows all'] : []),
   ];
   return {

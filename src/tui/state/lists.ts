@@ -14,7 +14,7 @@ import {
 } from '../lists/table.ts';
 import { timelineColumns } from '../lists/timeline.ts';
 import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
-import { staleAgeMs } from './staleness.ts';
+import { readAtMs } from './staleness.ts';
 import type { DashboardState, ListView } from './state.ts';
 import { revisionTimeLookup } from './time-or-revision.ts';
 
@@ -45,6 +45,7 @@ interface TableWindow {
 export function buildList(state: DashboardState, view: ListView): List {
   const cluster = shownCluster(state);
   const nowMs = shownAtMs(state);
+  const leasesAtMs = Math.min(nowMs, readAtMs(state, 'leases'));
   const { leases, locks } = state.leases.latest?.value ?? {};
   const clients = state.clients.latest?.value;
   const list = <Row>(
@@ -91,9 +92,9 @@ export function buildList(state: DashboardState, view: ListView): List {
         changeId,
       );
     case 'leases':
-      return list(leases, leaseColumns(leasesAtMs(state)), ({ id }) => `${id}`);
+      return list(leases, leaseColumns(leasesAtMs), ({ id }) => `${id}`);
     case 'locks':
-      return list(locks, lockColumns(leasesAtMs(state), showsValues(state)), ({ key }) => key);
+      return list(locks, lockColumns(leasesAtMs, showsValues(state)), ({ key }) => key);
     case 'clients':
       return list(clients?.rows, clientColumns, ({ id }) => id, clients?.total);
   }
@@ -151,7 +152,12 @@ function withoutHiddenValues(
 
 function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
   const pane = state.ui.size.columns >= 120 ? 'wide' : 'narrow';
-  return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane, state.setup.charset);
+  return keyColumns(
+    { ...keysQuery(state), prefix },
+    readAtMs(state, 'keys'),
+    pane,
+    state.setup.charset,
+  );
 }
 
 /** Returns a unique row ID. It includes the entry type, because a key and a folder can both be named "a/". */
@@ -195,9 +201,4 @@ function selectedIndexOf(state: DashboardState, view: ListView, ids: readonly st
   const index = selectedId === undefined ? -1 : ids.indexOf(selectedId);
   if (index >= 0 || ids.length === 0) return index;
   return view === 'keys' && ui.keys.anchor.type === 'last' ? ids.length - 1 : 0;
-}
-
-/** Stale leases do not count down, because their holders may have renewed them since. */
-function leasesAtMs(state: DashboardState): number {
-  return state.nowMs - (staleAgeMs(state, 'leases') ?? 0);
 }

@@ -6,6 +6,7 @@ import {
   exampleDetails,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
+import { screenText } from '../screen/dashboard.tsx';
 import type { Update } from './actions.ts';
 import { buildList } from './lists.ts';
 import { staleAgeMs } from './staleness.ts';
@@ -35,4 +36,24 @@ it.each(['leases', 'locks'] as const)('does not count down stale %s', (view) => 
   const lost = arrive(read, lostMs, [clusterAt(lostMs, undefined)]);
   const { header, rows } = buildList(lost, view).renderTable({ width: 200, from: 0, to: 1 });
   expect(rows[0]?.[header.findIndex((name) => name.includes('LEFT'))]?.text.trim()).toBe('30s');
+});
+
+it('does not count down the TTL of a stale key', () => {
+  const dashboard = exampleDashboard({ size: { columns: 120, rows: 40 } });
+  const lostMs = exampleNowMs + 70_000;
+  expect(screenText(arrive(dashboard, lostMs, [clusterAt(lostMs, undefined)]))).toMatch(
+    /lock\\x0a +14 B +30s/,
+  );
+});
+
+it('shows no error rate while no request arrives', () => {
+  const buckets = Array.from({ length: 60 }, (_, at) => ({
+    second: exampleNowMs / 1000 + at + 1,
+    revision: 48_213,
+    operations: [],
+    loopDelayUs: 0,
+  }));
+  const idle = ['n1', 'n2'].map((nodeId) => ({ type: 'load', nodeId, buckets }) as const);
+  const dashboard = exampleDashboard({ size: { columns: 120, rows: 40 } });
+  expect(screenText(arrive(dashboard, exampleNowMs + 60_000, idle))).toContain('errors - ');
 });

@@ -41,3 +41,8 @@ export function staleAgeMs(state: DashboardState, part: Part): number | undefine
     latest.isStale || failure?.type === 'failed' || (!isNodeLocal && outageOf(state) !== undefined);
   return isStale ? Math.max(nowMs - latest.atMs, 0) : undefined;
 }
+
+/** The time that a part's data describes. Stale TTLs do not count down from it, because they may have been renewed. */
+export function readAtMs(state: DashboardState, part: Part): number {
+  return state.nowMs - (staleAgeMs(state, part) ?? 0);
+}
