@@ -24,7 +24,7 @@ export function diffLines(before: string, after: string): string[] {
 
 /**
  * Trims the common prefix and suffix, then finds the longest common subsequence (LCS) of the rest. `split` halves long
- * inputs at an item that is unique in the second list, like patience diff, and compares a part only when it is reached.
+ * inputs at an item that is unique in the second list, like patience diff, and compares the parts lazily.
  */
 export function* findHunks(
   allA: Items,
