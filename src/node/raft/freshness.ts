@@ -26,7 +26,7 @@ const limits = {
 } as const;
 
 /**
- * The single definition of "up to date" (docs/running/half-broken.md): the node has applied everything that was
+ * The single definition of "up to date" (docs/running/slow-nodes.md): the node has applied everything that was
  * committed as of a few seconds ago. The allowance grows if a majority of disks is slow. A node without a leader is
  * never up to date (status.ts).
  */

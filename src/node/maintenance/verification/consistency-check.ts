@@ -255,7 +255,7 @@ function hashMismatchAlarm(ids: readonly string[]) {
   return {
     message: `the data on ${ids.join(', ')} differs, and there is no majority to determine which is correct`,
     remedy:
-      'start any voters that are down; otherwise compare the nodes as described in docs/running/damage.md',
+      'start any voters that are down; otherwise compare the nodes as described in docs/running/corruption.md',
   };
 }
 
