@@ -23,7 +23,7 @@ ${table(
     ['Command-line flag', '`--rpc-port 8500`'],
     ['Environment variable', '`MOKV_RPC_PORT=8500`'],
     ['YAML config file', '`rpc-port: 8500`'],
-    ['[Remembered](../running/certificates.md#remembered-settings)', '`mokv init --rpc-port 8500`'],
+    ['[Remembered](managed-nodes.md#remembered-settings)', '`mokv init --rpc-port 8500`'],
   ],
 )}
 
