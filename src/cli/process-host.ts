@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { race } from '../shared/async/abort.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import { isUnderNohup } from '../supervisor/process/nohup.ts';
+import { detectClosedPipe } from './closed-pipe.ts';
 import { commandTable, folderCommandTable } from './command-table.ts';
 import { run } from './dispatch.ts';
 import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
@@ -21,6 +22,7 @@ export async function start(): Promise<never> {
   process.on('uncaughtException', (error) => exitOnUncaughtError(error, context, parsed));
   parsed = await parsing;
   handleOutputErrors(context, parsed, interruption);
+  if (parsed.traits.isFollowing) detectClosedPipe();
   const exit = await run(context, parsed);
   // A node must exit even if nothing reads its output.
   if (!parsed.traits.isDaemon) await flushOutput(exit, abandoned);

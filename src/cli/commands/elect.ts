@@ -52,6 +52,7 @@ It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its
         .nullable()
         .describe('null if there is no leader'),
     }),
+  traits: ({ observe }) => ({ isFollowing: observe === true }),
   action: elect,
 });
 

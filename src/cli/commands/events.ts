@@ -59,7 +59,7 @@ export const command = defineCommand({
       cause: z.string().nullable().describe('null if unknown'),
       fields: z.record(z.string(), z.string()),
     }),
-  traits: ({ follow }) => ({ isPaged: !follow }),
+  traits: ({ follow }) => ({ isPaged: !follow, isFollowing: follow === true }),
   action: printEvents,
 });
 

@@ -12,6 +12,8 @@ export interface Traits {
   readonly isDaemon?: boolean;
   /** Replaces the default for a closed stdout pipe, which is to exit with 0. May throw the command's error. */
   readonly onClosedPipe?: () => void;
+  /** The command only prints what it follows, so it stops when its reader exits, without waiting for more output. */
+  readonly isFollowing?: boolean;
   /**
    * Exceptions to how the REPL resolves a `<key>` argument. 'none': it is not a key of the store. 'optional': without
    * it, the command applies to the current folder.

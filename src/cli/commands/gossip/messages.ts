@@ -37,6 +37,7 @@ export const eventsCommand = defineCommand({
       payload_b64: z.string().optional().describe('Base64-encoded payload, if not valid UTF-8'),
     });
   },
+  traits: { isFollowing: true },
   action: followEvents,
 });
 

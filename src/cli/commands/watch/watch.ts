@@ -68,6 +68,7 @@ If the command fails, watch exits with the same code.`,
   formats: recordFormats,
   // One JSON document per change.
   schema: ({ changeSchema }) => changeSchema,
+  traits: ({ exec }) => ({ isFollowing: !exec }),
   action: watchKeys,
 });
 
