@@ -12,7 +12,7 @@ export type Bytes = string | Uint8Array;
 
 /** Timeout and cancellation options for a call. */
 export interface CallOptions {
-  /** The timeout in milliseconds. Defaults to 5 s, or 30 s for streams. */
+  /** The timeout in milliseconds. Defaults to 5 s, or 30 s for streams. Excludes the time in a listing's loop body. */
   readonly timeoutMs?: number | undefined;
   /** An absolute deadline in Unix milliseconds. If `timeoutMs` is also set, the earlier one applies. */
   readonly deadline?: number | undefined;

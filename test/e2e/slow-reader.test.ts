@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { snapshotParts } from '../support/cli/snapshot-parts.ts';
-import { currentProgram, mokv } from '../support/processes/mokv-process.ts';
+import { CommandProcess, currentProgram, mokv } from '../support/processes/mokv-process.ts';
 import { createIdentities, FakeServer } from '../support/server/fake-server.ts';
 
 const reportWhenBlocked = `data:text/javascript,setInterval(() => {
@@ -34,6 +34,42 @@ async function runIntoFullPipe(line: string, env = {}) {
   await Promise.race([once(child, 'message'), exit]);
   return { child, exit, reader, filledBytes };
 }
+
+async function startServer() {
+  const home = await createIdentities();
+  const server = await new FakeServer({ home }).start();
+  onTestFinished(() => {
+    server.stop();
+    rmSync(home, { recursive: true });
+  });
+  return { server, env: { HOME: home, MOKV_ENDPOINTS: server.endpoint } };
+}
+
+it('does not count the wait for a reader toward --timeout', async () => {
+  const { env } = await startServer();
+  const value = 'v'.repeat(40_000);
+  const records = Array.from({ length: 150 }, (_, key) => JSON.stringify({ key: `${key}`, value }));
+  await mokv(['import', '-'], { env, stdin: records.join('\n') });
+  const { child, exit, reader } = await runIntoFullPipe('list --values --timeout 2s', env);
+  for (let reports = 0; reports < 21; reports += 1) await once(child, 'message');
+  const output = await text(new Socket({ fd: reader, writable: false }));
+  expect([await exit, output.split(value).length - 1]).toEqual([0, records.length]);
+});
+
+it.runIf(process.platform === 'linux').each([
+  ['pipe', ['bash', '-c', 'set -o pipefail; "$@" | grep -m2 --line-buffered .', 'bash']],
+  ['socket', []],
+])('an idle watch stops once the reader of its %s has left', async (kind, prefix) => {
+  const { env } = await startServer();
+  const watch = new CommandProcess(['watch', 'k'], env, { prefix });
+  await watch.printed('watching');
+  for (const value of ['first', 'second']) {
+    await mokv(['set', 'k', value], { env });
+    await watch.printed(value);
+  }
+  if (kind === 'socket') watch.child.stdout.destroy();
+  expect((await watch.end()).code).toBe(0);
+});
 
 it.each(['--version', 'nonsense'])('mokv %s waits until its output is written', async (word) => {
   const { exit, reader, filledBytes } = await runIntoFullPipe(word);
@@ -63,14 +99,8 @@ it.each([
   ['stays', false],
   ['leaves', true],
 ])('one signal stops a command that is blocked mid-output, if the reader %s', async (_, leaves) => {
-  const home = await createIdentities();
-  const server = await new FakeServer({ home }).start();
-  onTestFinished(() => {
-    server.stop();
-    rmSync(home, { recursive: true });
-  });
+  const { server, env } = await startServer();
   server.snapshot = snapshotParts({ key: 'v'.repeat(500_000) });
-  const env = { HOME: home, MOKV_ENDPOINTS: server.endpoint };
   const { child, exit, reader } = await runIntoFullPipe('snapshot save -', env);
   child.kill('SIGINT');
   // The second report was sent after the signal was handled.

@@ -17,6 +17,8 @@ export interface CallLimits {
   readonly deadline: number;
   /** Idle timeout: how long the call may go without making progress. */
   readonly patienceMs?: number | undefined;
+  /** For a response stream, the total time that its reader may wait for messages. */
+  readonly waitMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly control?: AttemptControl | undefined;
 }
@@ -48,6 +50,19 @@ export function withIdleTimeout(
 ): CallLimits {
   if (patienceMs === undefined) return call;
   return { ...call, deadline: timeoutMs === undefined ? deadline : call.deadline, patienceMs };
+}
+
+/**
+ * Limits a listing, whose timeout counts only the time spent waiting for the server, because its consumer may pause for
+ * any length of time. A deadline that the caller set is absolute and still applies.
+ */
+export function withListingTimeout(
+  call: CallLimits,
+  { deadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
+): CallLimits {
+  const hasTimeout = timeoutMs !== undefined || patienceMs === undefined;
+  const waitMs = hasTimeout && call.deadline < deadline ? call.deadline - Date.now() : undefined;
+  return { ...call, deadline, patienceMs, waitMs };
 }
 
 /** Returns the caller's effective deadline: the earlier of `deadline` and now plus `timeoutMs`. */

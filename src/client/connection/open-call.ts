@@ -52,12 +52,15 @@ export class OpenCall<RequestShape, Response> {
   readonly #progressTimer: ProgressTimer | undefined;
   #status: 'OK' | FailedCall | undefined;
   #isFinished = false;
+  #waitMs: number;
+  /** Whether the reader of a response stream is still handling earlier messages, which suspends the idle timeout. */
+  #isReaderBusy = false;
   #onDrain: (() => void) | undefined;
 
   constructor(
     stream: ClientHttp2Stream,
     method: ClientCodec<RequestShape, Response>,
-    { deadline, patienceMs, signal, control }: CallLimits,
+    { deadline, patienceMs, waitMs = Number.POSITIVE_INFINITY, signal, control }: CallLimits,
     listener: CallListener<Response>,
   ) {
     this.#stream = stream;
@@ -65,6 +68,7 @@ export class OpenCall<RequestShape, Response> {
     this.#listener = listener;
     this.#splitter = new MessageSplitter((bytes) => this.#deliver(bytes));
     this.#control = control;
+    this.#waitMs = waitMs;
     if (control !== undefined) control.abandon = (reason) => this.abandon(reason);
     this.#interruption = onAbort(signal, () => this.cancel());
     const ms = deadline - Date.now();
@@ -72,9 +76,9 @@ export class OpenCall<RequestShape, Response> {
       this.#deadlineTimer = setTimeout(() => this.#end(deadlineError()), Math.max(ms, 0));
     }
     if (patienceMs !== undefined) {
-      this.#progressTimer = new ProgressTimer(patienceMs, () =>
-        this.#end(stalledError(patienceMs)),
-      );
+      this.#progressTimer = new ProgressTimer(patienceMs, () => {
+        if (!this.#isReaderBusy) this.#end(stalledError(patienceMs));
+      });
     }
     stream.on('response', (headers) => {
       const foreign = nonGrpcError(headers);
@@ -143,12 +147,25 @@ export class OpenCall<RequestShape, Response> {
   /** Stops reading until `resume` is called, applying backpressure to the server. */
   pause(): void {
     this.#stream.pause();
-    this.#progressTimer?.stop();
   }
 
   resume(): void {
     this.#stream.resume();
+  }
+
+  /** Waits for the next message of a response stream. Only this time counts toward `waitMs` and the idle timeout. */
+  async waitFor(arrival: Promise<void>): Promise<void> {
+    const startedMs = Date.now();
+    const timer =
+      this.#waitMs <= timerMsMax
+        ? setTimeout(() => this.#end(deadlineError()), Math.max(this.#waitMs, 0))
+        : undefined;
+    this.#isReaderBusy = false;
     this.#progressTimer?.restart();
+    await arrival;
+    this.#isReaderBusy = true;
+    clearTimeout(timer);
+    this.#waitMs -= Date.now() - startedMs;
   }
 
   /** Fails the call with CANCELLED, unless it has already finished. */
@@ -273,9 +290,9 @@ export class MessageQueue<Response> implements CallListener<Response> {
       }
       if (this.#messages.length === 0) {
         if (this.#end !== undefined) break;
-        await new Promise<void>((resolve) => {
-          this.#wake = resolve;
-        });
+        const { promise, resolve } = Promise.withResolvers<void>();
+        this.#wake = resolve;
+        await call.waitFor(promise);
       }
     }
     if (this.#end?.failure !== undefined) throw this.#end.failure;

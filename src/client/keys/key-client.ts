@@ -13,7 +13,6 @@ import {
   validateRange,
 } from '../check-arguments.ts';
 import { clientCall, keyCall } from '../client-call.ts';
-import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
   AnyOperation,
   AnyTransaction,
@@ -165,13 +164,16 @@ export class KeyClient {
     );
   }
 
-  /** Iterates over a range at a single revision, yielding up to `limit` entries. */
+  /**
+   * Iterates over a range at a single revision, yielding up to `limit` entries. The loop may pause for any length of
+   * time, which does not count toward `timeoutMs`. Rejects with COMPACTED if the revision is gone after a long pause.
+   */
   rangeAll<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: RangeOptions = {},
   ): AsyncGenerator<RangeEntry, void, void> {
     const bounds = validateRange(range);
-    const call = withSharedDeadline(validateOptions('rangeAll', options));
+    const call = validateOptions('rangeAll', options);
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
@@ -282,7 +284,8 @@ export class KeyClient {
 
   async *#list(options: ReadOptions): AsyncGenerator<KeyValue, void, void> {
     const request = consistencyFields(options);
-    const items = this.#calls.stream(kvService.list, request, readKind(options), options);
+    const kind = { ...readKind(options), isListing: true } as const;
+    const items = this.#calls.stream(kvService.list, request, kind, options);
     for await (const { key, value, ageMs } of items) {
       yield { key, value, ageMs: ageMs ?? undefined };
     }

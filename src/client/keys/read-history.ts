@@ -13,7 +13,7 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { runWithRestarts } from '../run-with-restarts.ts';
 import { rangeField, toWatchEvent } from './kv-messages.ts';
-import { readRange } from './read-range.ts';
+import { explainCompaction, readRange } from './read-range.ts';
 import { RetentionClient, type RetentionRule } from './retention-client.ts';
 import type { Watches } from './watch-range.ts';
 
@@ -56,6 +56,8 @@ export async function* readHistory(
       yield* byRevision(retained?.events ?? [], from, Math.min(oldest - 1, revision));
       if (!first.done) yield first.value;
       return yield* recent;
+    } catch (error) {
+      throw explainCompaction(error);
     } finally {
       await recent.return();
     }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -55,6 +56,41 @@ describe('rangeAll', () => {
     const entries = readAll({ stream } as never, {}, { match: 'x*' });
     expect(await entries.next()).toMatchObject({ done: true });
     expect(revisions.at(-1)).toBe(7);
+  });
+
+  it('does not count a paused consumer toward its timeout, even after resuming', async () => {
+    const keys = Array.from({ length: 100 }, (_, index) => `k${100 + index}`);
+    const client = await filled(keys);
+    for (const server of context.cluster.servers) server.streamMessagesMax = 45;
+    const read: string[] = [];
+    for await (const entry of client.rangeAll({}, { timeoutMs: 1000 })) {
+      if (read.push(keyOf(entry)) === 1) await delay(1100);
+    }
+    expect(read).toEqual(keys);
+  });
+
+  it('times out if the server stops sending', async () => {
+    const client = await filled(['a']);
+    for (const server of context.cluster.servers) server.behavior = () => 'stayOpen';
+    const items = client.list({ timeoutMs: 1000 });
+    expect((await items.next()).value).toMatchObject({ key: 'a' });
+    await expect(items.next()).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+  });
+
+  it('resumes a stream that the server canceled, and reports when the revision is gone', async () => {
+    const requests: unknown[] = [];
+    async function* stream(_: unknown, request: unknown) {
+      if (requests.push(request) > 1) throw new MokvError('COMPACTED', 'too old');
+      yield { revision: 7, items: [{ key: 'a' }], groups: [] };
+      throw new MokvError('RESOURCE_EXHAUSTED', 'the client has not read from the stream');
+    }
+    const entries = readAll({ stream } as never, {}, {});
+    expect((await entries.next()).value).toMatchObject({ key: 'a' });
+    await expect(entries.next()).rejects.toMatchObject({
+      code: 'COMPACTED',
+      message: expect.stringContaining('the listing is incomplete'),
+    });
+    expect(requests[1]).toMatchObject({ revision: 7, range: { start: 'a\0' } });
   });
 
   it('respects its limit across servers', async () => {

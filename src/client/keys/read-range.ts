@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { hasCode, wrapError } from '../../shared/failures.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { toWireNumber } from '../check-arguments.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
@@ -53,7 +54,10 @@ export async function countRange(
   return { count: last.count, revision: last.revision };
 }
 
-/** Reads all entries at one revision. If the server fails, resumes on another server at the same revision. */
+/**
+ * Reads all entries at one revision. Resumes at the same revision if the server fails, or if it cancels the stream to
+ * free memory, as it does when the consumer pauses for long.
+ */
 export async function* readAll(
   calls: RoutedCalls,
   range: KeyRange,
@@ -79,9 +83,20 @@ async function* readParts(
       if (yield* readFromServer(calls, position, options, report)) return;
       if (position.taken === taken) throw truncatedListError();
     } catch (error) {
-      if (!canResume(error) || !position.mayResumeAfter(taken)) throw error;
+      const isInterrupted = canResume(error) || hasCode(error, 'RESOURCE_EXHAUSTED');
+      if (isInterrupted && position.mayResumeAfter(taken)) continue;
+      throw position.taken > 0 ? explainCompaction(error) : error;
     }
   }
+}
+
+/** Rewords a COMPACTED error for a read that has already delivered part of its result. */
+export function explainCompaction(error: unknown): unknown {
+  if (!hasCode(error, 'COMPACTED')) return error;
+  return wrapError(error, {
+    message: 'the listing is incomplete: its revision was compacted before the rest was read',
+    hint: 'save the whole listing first, for example to a file, or raise history-bytes-max',
+  });
 }
 
 /**
@@ -95,15 +110,22 @@ async function* readFromServer(
   report: RestrictionReporter | undefined,
 ): AsyncGenerator<RangeEntry[], boolean, void> {
   const limit = options.limit || Number.POSITIVE_INFINITY;
-  const kind = { ...readKind(options), isResumable: true } as const;
+  const kind = { ...readKind(options), isResumable: true, isListing: true } as const;
+  const { timeoutMs } = options;
+  const call = {
+    ...options,
+    timeoutMs: timeoutMs && timeoutMs - (Date.now() - position.startedMs),
+  };
   const open = (request: mokv.v1.IRangeRequest) =>
-    calls.stream(keysService.range, request, kind, options);
+    calls.stream(keysService.range, request, kind, call);
   for await (const message of rangeMessages(position.resume(), open)) {
     await report?.(message);
     position.hasResponse = true;
     position.revision ??= message.revision;
     const entries = toRangeEntries(message, options.reverse ?? false);
+    const pausedAtMs = Date.now();
     yield entries.filter((entry) => position.taken < limit && position.advance(entry));
+    position.startedMs += Date.now() - pausedAtMs;
     if (message.last || position.taken === limit) return true;
   }
   return false;
@@ -112,6 +134,8 @@ async function* readFromServer(
 /** Tracks progress through a range so that the read can resume on another server. */
 class RangePosition {
   taken = 0;
+  /** When the read started, moved forward by the time that its consumer has taken. All attempts share one timeout. */
+  startedMs = Date.now();
   /** Whether the latest request has received a response. */
   hasResponse = false;
   revision: number | undefined;

@@ -32,6 +32,8 @@ export interface CallKind {
    * Whether the caller can resume this stream on another server, which allows aborting the stream if its server hangs.
    */
   readonly isResumable?: true;
+  /** Whether the stream's timeout excludes the time that its consumer takes. */
+  readonly isListing?: true;
   /** Converts the failure of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }

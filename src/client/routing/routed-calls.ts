@@ -10,6 +10,7 @@ import {
   pause,
   streamTimeoutMs,
   withIdleTimeout,
+  withListingTimeout,
 } from '../connection/call-limits.ts';
 import { clientHeaders, type Introduction } from '../connection/client-headers.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
@@ -189,8 +190,8 @@ export class RoutedCalls {
       kind,
       opening,
       async (connection, { control }) => {
-        const streaming = withIdleTimeout({ ...call, control }, options);
-        const started = connection.stream(method, request, streaming);
+        const limit = kind.isListing ? withListingTimeout : withIdleTimeout;
+        const started = connection.stream(method, request, limit({ ...call, control }, options));
         return { control, responses: started, first: await started.next() };
       },
     );

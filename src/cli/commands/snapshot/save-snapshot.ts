@@ -6,6 +6,7 @@ import {
 } from '../../../api/snapshot-file.ts';
 import { encodeOrigin, type SnapshotOrigin } from '../../../api/snapshot-head.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { flag } from '../../framework/arguments/flags.ts';
@@ -46,9 +47,22 @@ async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void
       hint: "specify a file, or redirect stdout: 'mokv snapshot save - > backup.snap'",
     });
   }
-  await saveWithProgress(run, source, async (pieces) => {
-    for await (const piece of pieces) await write(run.stdout, piece);
-  });
+  let hasOutput = false;
+  try {
+    await saveWithProgress(run, source, async (pieces) => {
+      for await (const piece of pieces) {
+        hasOutput = true;
+        await write(run.stdout, piece);
+      }
+    });
+  } catch (error) {
+    if (!hasOutput || !(hasCode(error, 'RESOURCE_EXHAUSTED') || hasCode(error, 'UNAVAILABLE')))
+      throw error;
+    throw wrapError(error, {
+      message: `the snapshot is incomplete: ${error.message}`,
+      hint: "a snapshot on stdout cannot resume after a long pause or a failover; save it to a file first: 'mokv snapshot save FILE'",
+    });
+  }
 }
 
 async function saveWithProgress<Result>(

@@ -198,7 +198,10 @@ it('restarts a save to a file after losing the server, but not a save to stdout'
     }
     return 'respond';
   };
-  expect((await mokv('snapshot save -')).exit).toBe(6);
+  expect(await mokv('snapshot save -')).toMatchObject({
+    exit: 6,
+    stderr: expect.stringContaining('the snapshot is incomplete'),
+  });
   const file = join(dir, 'x');
   expect((await mokv(`snapshot save ${file}`)).stdout).toContain('saved 1 key of');
   expect((await mokv(`snapshot verify ${file}`)).stdout).toContain('has 1 key of');

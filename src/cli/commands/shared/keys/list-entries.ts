@@ -48,12 +48,16 @@ export async function* listEntries(
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
   const { limit, reverse, delimiter, keysOnly, revision, kept, meta: authors } = request;
-  const { consistency, maxLagMs, deadline, signal, onRestricted } = request;
-  const read = { consistency, maxLagMs, deadline, signal, revision, kept, onRestricted };
+  const { consistency, maxLagMs, signal, onRestricted } = request;
+  const read = { consistency, maxLagMs, signal, revision, kept, onRestricted };
   const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);
-    for await (const entry of client.rangeAll(buildRange(prefix, request), options)) {
+    const timeoutMs = remainingMs(request);
+    for await (const entry of client.rangeAll(buildRange(prefix, request), {
+      ...options,
+      timeoutMs,
+    })) {
       if (entry.type === 'group') yield entry;
       else {
         const { type, key, rawKey, value } = entry;
@@ -70,6 +74,11 @@ export async function* listEntries(
       throw error;
   }
   yield* filterAllKeys(client, prefix, request);
+}
+
+/** Converts the command's deadline to a timeout, which excludes the time spent waiting for the output to be read. */
+function remainingMs({ deadline }: ListRequest): number | undefined {
+  return deadline && Math.max(deadline - Date.now(), 1);
 }
 
 /**
@@ -121,12 +130,13 @@ function canFilterLocally({ from, to, delimiter, reverse, meta, revision }: List
 async function* filterAllKeys(
   client: KvClient,
   prefix: string,
-  { after, limit = Number.POSITIVE_INFINITY, consistency, deadline, signal }: ListRequest,
+  request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
+  const { after, limit = Number.POSITIVE_INFINITY, consistency, signal } = request;
   const first = Buffer.from(prefix);
   const bound = after === undefined ? undefined : Buffer.from(after);
   let remaining = limit;
-  for await (const item of client.list({ consistency, deadline, signal })) {
+  for await (const item of client.list({ consistency, timeoutMs: remainingMs(request), signal })) {
     if (item.key === '') throw keysUnavailableError();
     const key = Buffer.from(item.key);
     const isUnder = key.subarray(0, first.length).equals(first);
