@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
 
@@ -50,4 +50,62 @@ it('does not report a holder if --wait expires because the cluster is unreachabl
     exit: 6,
     stderr: expect.stringContaining('mokv: no leader is known'),
   });
+});
+
+it('does not let the -q of a program silence the warning about it', async () => {
+  expect((await cluster.run('lock a true -q')).stderr).toContain('not passed to "true"');
+  expect((await cluster.run('lock -q a true -v')).stderr).not.toContain('not passed');
+});
+
+describe('if another process holds the lock', () => {
+  const held = expect.stringContaining('already held');
+
+  async function hold(): Promise<void> {
+    const lease = (await cluster.run('lease grant 1m')).stdout.trim();
+    await cluster.run(`set a/other v --lease ${lease}`);
+  }
+
+  it.each([
+    ['--no-wait', 4, held],
+    ['--no-wait -q', 4, ''],
+    ['--no-wait -E 75', 75, held],
+    ['--wait 50ms -q -E 0', 0, ''],
+  ])('lock %s exits with %i', async (flags, exit, stderr) => {
+    await hold();
+    expect(await cluster.run(`lock a ${flags} -- false`)).toMatchObject({ exit, stderr });
+  });
+
+  it('runs only one of two programs that start together', async () => {
+    const ending = new AbortController();
+    const start = () =>
+      cluster.run('lock a --no-wait -E 75 -- sleep 100', { signal: ending.signal });
+    const both = [start(), start()];
+    expect((await Promise.race(both)).exit).toBe(75);
+    ending.abort('SIGTERM');
+    expect((await Promise.all(both)).map(({ exit }) => exit).sort()).toEqual([143, 75]);
+  });
+});
+
+describe('--conflict-exit-code does not hide', () => {
+  it("the program's exit code", async () => {
+    expect((await cluster.run('lock a --no-wait -q -E 0 -- false')).exit).toBe(1);
+  });
+
+  it('a key that blocks the lock forever', async () => {
+    cluster.setKeys({ 'a/stray': 'v' });
+    expect(await cluster.run('lock a --no-wait -q -E 0 -- true')).toMatchObject({
+      exit: 4,
+      stderr: expect.stringContaining('has no lease'),
+    });
+  });
+
+  it.each(['--no-wait', '--wait 100ms'])(
+    'a cluster that reads but cannot write: %s',
+    async (wait) => {
+      const noLeader = new MokvError('NO_LEADER', 'no leader is known');
+      cluster.server.behavior = () =>
+        cluster.calls.at(-1) === 'grantLease' ? noLeader : 'respond';
+      expect((await cluster.run(`lock a ${wait} --timeout 1s -q -E 0 -- true`)).exit).toBe(6);
+    },
+  );
 });

@@ -1,5 +1,6 @@
+import { InvalidArgumentError } from 'commander';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import type { HeldLock } from '../../client/keys/lock.ts';
+import type { LockKey } from '../../client/keys/lock.ts';
 import type { Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
@@ -13,8 +14,8 @@ import {
   warnAboutConsumedFlags,
 } from '../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
-import { ReportedExit } from '../framework/exit-codes.ts';
-import { type FolderContext, keyToPaste } from '../framework/output/key-to-paste.ts';
+import { exitCodeOf, ReportedExit } from '../framework/exit-codes.ts';
+import { keyToPaste } from '../framework/output/key-to-paste.ts';
 import { printNote } from '../framework/output/output.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
 import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
@@ -23,9 +24,16 @@ const flags = [
   queueTtlFlag,
   flag(
     '--wait <duration>',
-    'maximum time to wait; use 0 to fail immediately if the lock is held',
+    'maximum time to wait for the lock; unlimited by default',
     parseDurationOrZero,
   ),
+  flag('--no-wait', 'fail immediately if the lock is held; same as --wait 0'),
+  flag(
+    '-E, --conflict-exit-code <n>',
+    'exit with n instead of 4 if another process holds the lock',
+    parseExitCode,
+  ),
+  flag('-q, --quiet', 'print nothing if another process holds the lock').helpGroup('Output:'),
   graceFlag,
   keepChildrenFlag(),
 ];
@@ -34,7 +42,7 @@ export const command = defineCommand({
   sentence: 'Run a program while holding a lock, and exit with its exit code.',
   examples: [
     'mokv lock jobs/report -- ./report.sh',
-    'mokv lock jobs/cron --wait 0 -- ./nightly.sh',
+    'mokv lock jobs/cron --no-wait -q -E 0 -- ./nightly.sh',
     "mokv lock db/migrate --wait 1m -- sh -c 'echo token $MOKV_FENCING_TOKEN'",
   ],
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
@@ -42,7 +50,8 @@ export const command = defineCommand({
 increases with each holder; protected resources should reject tokens lower than the highest seen.
 If the lock is lost, the program gets SIGTERM, then SIGKILL after --grace, and mokv exits with 1.
 When the program is stopped, the lock is held until all of its child processes have exited.
-If a signal kills the program, the exit code is 128 + the signal number.`,
+If a signal kills the program, the exit code is 128 + the signal number.
+--timeout limits connecting to the cluster, not the wait for the lock or the program.`,
   arguments: [
     argument('<lock>', 'lock name; waiters are queued under LOCK/'),
     argument('[words...]', 'the program to run, after --'),
@@ -51,11 +60,6 @@ If a signal kills the program, the exit code is 128 + the signal number.`,
   formats: [],
   action: runUnderLock,
 });
-
-const limits = {
-  /** Timeout for acquiring the lock with --wait 0, after a read has shown that the lock is free. */
-  freeWaitMs: 1000,
-} as const;
 
 /** Runs the program while holding the lock, and exits with its exit code. */
 async function runUnderLock(run: Run<typeof flags>, name: string, words: string[]): Promise<void> {
@@ -71,7 +75,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
     const variables = {
       MOKV_LOCK: name,
       MOKV_LOCK_KEY: held.key,
-      MOKV_FENCING_TOKEN: `${held.fencingToken}`,
+      MOKV_FENCING_TOKEN: `${held.revision}`,
     };
     const code = await runWhileHeld(run, { words, variables, lost: held.lost });
     if (held.lost.aborted) throw lockLostError(name, held.lost.reason);
@@ -85,36 +89,53 @@ async function acquire(
   client: KvClient,
   call: CallLimits,
   name: string,
-): Promise<HeldLock> {
-  const { lock } = await import('../../client/keys/lock.ts');
+): Promise<LockKey> {
+  const { LockKey } = await import('../../client/keys/lock.ts');
   const { options } = run;
-  const first = await firstInQueue(client, name, call);
-  if (options.wait === 0 && first !== undefined) throw alreadyHeldError(run, name, first);
-  if (first?.leaseId === 0) await printNote(run, 'waiting for the lock', strayKeyHint(first));
-  const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
+  const mayWait = options.wait !== false && options.wait !== 0;
+  let holder = await firstInQueue(client, name, call);
+  if (holder !== undefined && !mayWait) return failAsHeld(run, name, holder);
+  if (holder?.leaseId === 0) await printNote(run, 'waiting for the lock', strayKeyHint(holder));
+  const waitMs = mayWait ? options.wait : options.timeout;
   using timer = new LinkedAbortController(run.signal);
-  const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
+  const timeout =
+    waitMs === undefined ? undefined : setTimeout(() => timer.abort(), Number(waitMs));
+  const onBlocked = (predecessor: Item): void => {
+    holder = predecessor;
+    if (!mayWait) timer.abort();
+  };
   try {
-    const { signal } = timer;
-    return await lock(client, name, { ttlMs: options.ttl, signal, ...connectionListeners(run) });
+    const settings = { ttlMs: options.ttl, signal: timer.signal, ...connectionListeners(run) };
+    return await LockKey.acquire(client, { name, value: '', onBlocked }, settings);
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
-    // --wait has expired, either because the lock is held or because the cluster is unreachable. Read the current
-    // holder to distinguish the two: the read throws if the cluster is unreachable.
+    // The cluster may have become unreachable during the wait, in which case this read throws.
     const again = { deadline: Date.now() + options.timeout, signal: run.signal };
-    throw alreadyHeldError(run, name, (await firstInQueue(client, name, again)) ?? first);
+    const first = await firstInQueue(client, name, again);
+    if (holder !== undefined) return failAsHeld(run, name, first ?? holder);
+    const message = `timed out acquiring the lock ${quoted(name)}: the cluster responded too slowly`;
+    throw new MokvError('DEADLINE_EXCEEDED', message, { cause: error });
   } finally {
     clearTimeout(timeout);
   }
 }
 
-function alreadyHeldError(place: FolderContext, name: string, holder: Item | undefined): MokvError {
-  const since =
-    holder &&
-    `to see when it was acquired: mokv get ${keyToPaste(place, holder.key, 'KEY')} --meta`;
-  return new MokvError('CONDITION_FAILED', `lock ${quoted(name)} is already held`, {
-    hint: holder?.leaseId === 0 ? strayKeyHint(holder) : since,
-  });
+/** An unleased key is always an error. It never goes away, so a cron job would otherwise be skipped silently forever. */
+async function failAsHeld(run: Run<typeof flags>, name: string, holder: Item): Promise<never> {
+  const { quiet, conflictExitCode } = run.options;
+  const message = `lock ${quoted(name)} is already held`;
+  if (holder.leaseId === 0)
+    throw new MokvError('CONDITION_FAILED', message, { hint: strayKeyHint(holder) });
+  const hint = `to see when it was acquired: mokv get ${keyToPaste(run, holder.key, 'KEY')} --meta`;
+  if (!quiet && conflictExitCode === undefined)
+    throw new MokvError('CONDITION_FAILED', message, { hint });
+  await printNote(run, message, hint);
+  throw new ReportedExit(conflictExitCode ?? exitCodeOf('CONDITION_FAILED', 'client'));
+}
+
+function parseExitCode(text: string): number {
+  if (/^\d{1,3}$/.test(text) && Number(text) <= 255) return Number(text);
+  throw new InvalidArgumentError('Expected an integer from 0 to 255.');
 }
 
 /**

@@ -6,7 +6,7 @@ import { mustBe } from '../../shared/formats/check-fields.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
-import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
+import type { Bytes, CallOptions, ContactListeners, Item } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { singleKeyRange } from './key-range.ts';
 import { ContactNotifier } from './watch-reconnect.ts';
@@ -70,6 +70,13 @@ export async function lock(
   };
 }
 
+interface Contender {
+  readonly name: string;
+  readonly value: Bytes;
+  /** Called with each key that the contender has to wait for. */
+  readonly onBlocked?: (predecessor: Item) => void;
+}
+
 interface RenewedLease {
   readonly id: number;
   /** Aborts when the lease expires, is revoked or cannot be renewed. */
@@ -109,7 +116,7 @@ export class LockKey {
   /** Creates a key and resolves once it is first in the queue. */
   static async acquire(
     client: KvClient,
-    { name, value }: { readonly name: string; readonly value: Bytes },
+    { name, value, onBlocked }: Contender,
     given: PlaceOptions,
   ): Promise<LockKey> {
     if (typeof client?.grantLease !== 'function') {
@@ -132,7 +139,7 @@ export class LockKey {
       const condition = { type: 'absent' } as const;
       const { revision } = await client.set(key, value, { leaseId, condition, ...call });
       const own = new LockKey(client, `${name}/`, { key, revision, lease });
-      await own.#waitUntilFirst(signal, new ContactNotifier(options));
+      await own.#waitUntilFirst(signal, new ContactNotifier(options), onBlocked);
       void own.#watchOwnKey();
       return own;
     } catch (error) {
@@ -152,6 +159,10 @@ export class LockKey {
   /** Revokes the lease, which deletes the key and unblocks the next waiter. */
   release(): Promise<void> {
     return revokeLease(this.#client, this.#lease);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
   }
 
   /**
@@ -184,13 +195,18 @@ export class LockKey {
     }
   }
 
-  async #waitUntilFirst(signal: AbortSignal, contact: ContactNotifier): Promise<void> {
+  async #waitUntilFirst(
+    signal: AbortSignal,
+    contact: ContactNotifier,
+    onBlocked: Contender['onBlocked'],
+  ): Promise<void> {
     using either = new LinkedAbortController(signal, this.lost);
     const end = either.signal;
     for (;;) {
       const before = await this.#findPredecessor(end);
       contact.onInTouch();
       if (before === undefined) return;
+      onBlocked?.(before);
       await this.#waitUntilDeleted(before, end, contact).catch((error: unknown) => {
         // On COMPACTED, the watch may have missed the predecessor's deletion, so loop and look up the predecessor
         // again.
@@ -202,14 +218,14 @@ export class LockKey {
   /** Returns this key's predecessor in the queue and the revision it was read at, or undefined if this key is first. */
   async #findPredecessor(
     signal: AbortSignal,
-  ): Promise<{ readonly key: string; readonly at: number } | undefined> {
+  ): Promise<(Item & { readonly at: number }) | undefined> {
     const range = { prefix: this.#prefix };
     const { entries, revision } = await this.#client.range(range, { keysOnly: true, signal });
     const items = entries.filter((entry) => entry.type === 'item');
     if (!items.some(({ key }) => key === this.key)) throw keyLostError(this.key);
     const before = items.filter(({ createRevision }) => createRevision < this.revision);
     const last = before.sort((a, b) => b.createRevision - a.createRevision)[0];
-    return last === undefined ? undefined : { key: last.key, at: revision };
+    return last === undefined ? undefined : { ...last, at: revision };
   }
 
   async #waitUntilDeleted(

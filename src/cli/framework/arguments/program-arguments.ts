@@ -1,5 +1,5 @@
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { LocalRun } from '../command-context.ts';
+import { type LocalRun, withOptions } from '../command-context.ts';
 import { isLiteral, warnOrRefuse } from '../safety.ts';
 import { flag } from './flags.ts';
 
@@ -14,9 +14,16 @@ export function keepChildrenFlag() {
 export function warnAboutConsumedFlags(run: LocalRun, words: readonly string[]): void {
   const [program] = words;
   if (program === undefined || isLiteral(run)) return;
-  const consumed = run.argv.slice(run.argv.lastIndexOf(program)).find((word) => /^-./.test(word));
+  const start = run.argv.lastIndexOf(program);
+  const consumed = run.argv.slice(start).find((word) => /^-./.test(word));
   if (consumed === undefined) return;
   const message = `${quoted(consumed)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;
   const hint = "put mokv's flags first, then -- and the program";
-  warnOrRefuse(run, { check: 'program-argument', message, hint });
+  // The -q of `grep -q` must not silence the warning about itself.
+  const quiet = run.argv.slice(0, start).some((word) => word === '-q' || word === '--quiet');
+  warnOrRefuse(withOptions(run, { ...run.options, quiet }), {
+    check: 'program-argument',
+    message,
+    hint,
+  });
 }
