@@ -110,7 +110,11 @@ async function readTransaction(run: Run, file: string | undefined): Promise<AnyT
     return parseTransaction(value ?? {});
   } catch (error) {
     throw error instanceof MokvError
-      ? malformedInputError('the transaction is malformed', error)
+      ? malformedInputError(
+          'the transaction is malformed',
+          error,
+          "see 'mokv txn --help'; for one key, use 'mokv set --if-rev'",
+        )
       : error;
   }
 }

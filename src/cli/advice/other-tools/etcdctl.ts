@@ -13,6 +13,9 @@ import {
 
 const rangeCaveat = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
 
+const onceCaveat =
+  "--count 1 waits for the next change under a prefix; for a key that may already exist, use 'mokv wait --exists KEY'";
+
 const authCaveat = 'this covers only tokens and passwords; permissions are always enforced';
 const passwordCaveat =
   "passwords cannot be passed as arguments: 'mokv user passwd NAME' prompts or reads stdin";
@@ -50,11 +53,12 @@ export const etcdctlCommands: ForeignCommands = {
       flags.has('--prev-kv') ? command('set', pair, ['--prev']) : undefined,
   },
   watch: {
-    flags: ['--rev='],
-    translate: (key, flags) =>
-      flags.has('--rev')
-        ? command('watch', key, flagWith('--from-rev', flags.get('--rev')))
-        : undefined,
+    flags: ['--rev=', '--once'],
+    translate: (key, flags) => {
+      const from = flagWith('--from-rev', flags.get('--rev'));
+      if (!flags.has('--once')) return flags.has('--rev') ? command('watch', key, from) : undefined;
+      return { ...command('watch', key, [...from, '--count', '1']), caveat: onceCaveat };
+    },
   },
   'etcdctl get': {
     flags: listFlags,

@@ -1,6 +1,6 @@
 import { command, type ForeignCommands, unsupported, withCaveat } from './foreign-command.ts';
 
-/** Unix file commands that users are likely to try after seeing `cd` and `ls`. */
+/** Unix commands, and other common verbs, that users are likely to try. */
 export const unixCommands: ForeignCommands = {
   cat: withCaveat('get', '<key...>', 'get prints the value of a key'),
   rm: {
@@ -14,6 +14,26 @@ export const unixCommands: ForeignCommands = {
       };
     },
   },
+  wait: {
+    translate: ([key, ...others]) => {
+      if (key === undefined || others.length > 0) return undefined;
+      const flags = ['leader', 'ready'].includes(key) ? [`--${key}`] : ['--exists', key];
+      return { words: ['wait', ...flags], caveat: 'wait takes its condition as a flag' };
+    },
+  },
+  backup: {
+    usage: '[file]',
+    translate: ([file = 'backup.snap']) => ({
+      ...command('snapshot save', [file]),
+      caveat: 'a backup is a snapshot file',
+    }),
+  },
+  restore: withCaveat('snapshot restore', '<file>', 'this replaces every key in the cluster'),
+  ...unsupported(
+    'unlock',
+    'a lock is released when its program exits',
+    "run the whole job under the lock: 'mokv lock NAME -- PROGRAM'",
+  ),
   ...unsupported(
     'mkdir',
     'folders are implicit: a folder exists as long as it contains keys',

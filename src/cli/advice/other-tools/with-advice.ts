@@ -1,3 +1,4 @@
+import type { Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { invitationPrefix } from '../../../shared/text/secret-text.ts';
@@ -9,6 +10,7 @@ import {
 } from '../../framework/arguments/command-name.ts';
 import { type CommandContext, findCommand } from '../../framework/command-context.ts';
 import { commandPaths, loadProgram } from '../../framework/commander-tree.ts';
+import { correctCommand, correctFlags } from './first-guesses.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';
 import { withLowerCaseNames } from './lowercase-names.ts';
@@ -46,12 +48,16 @@ function withInvitationAdvice({ message, hint }: MokvError): MokvError {
 async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {
   const tool = tools.find((name) => name === context.argv[0]);
   const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1));
-  const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
+  const options = await optionsOf(context, argv);
+  const { words, flags, reason } = translateFlags(argv, ownFlags(options, argv));
   const start = findCommandIndex(context, words);
   const typed = start < words.length ? words.slice(start) : [impliedCommand(words)];
   const leading = words.slice(0, start).filter((word) => word !== '--scan');
-  const named = await withLowerCaseNames(context, typed);
+  const [name = '', ...rest] = await withLowerCaseNames(context, typed);
+  const named = [name, ...correctFlags(findCommand(context, name)?.name, options, rest)];
   const line = withFlags(named, [...leading, ...flags]);
+  const corrected = correctCommand(context, options, line);
+  if (corrected !== undefined) return suggestionError(corrected, message);
   const translation = translateLine(tool, line);
   if (translation !== undefined) {
     return suggestionError(
@@ -59,17 +65,23 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
       translation.caveat ?? reason ?? message,
     );
   }
-  const [name = ''] = line;
-  if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
-    return tool || isForeignGroup(name)
-      ? new MokvError('USAGE', message, { hint: overviewHint })
-      : undefined;
-  }
+  if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined))
+    return overviewError(tool, name, message);
   const why =
     start > commandIndex(words) ? 'command flags must come after the command name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
   return suggestionError(`mokv ${formatCommandLine(line)}`, reason ?? why);
+}
+
+function overviewError(
+  tool: string | undefined,
+  name: string,
+  message: string,
+): MokvError | undefined {
+  return tool || isForeignGroup(name)
+    ? new MokvError('USAGE', message, { hint: overviewHint })
+    : undefined;
 }
 
 /** With no command, redis-cli runs a scan if --scan is set and otherwise starts its REPL. */
@@ -105,14 +117,14 @@ function isComplete(word: string): boolean {
   return !word.startsWith('-') || flagLength(word) === 1;
 }
 
-/** Returns the command's own flags, which are never translated even if another tool uses the same names. */
-async function ownFlags(
-  context: CommandContext,
-  argv: readonly string[],
-): Promise<Map<string, boolean>> {
+async function optionsOf(context: CommandContext, argv: readonly string[]): Promise<Option[]> {
   const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
   const commands = commandPaths(await loadProgram(context, entries));
-  const options = commands.flatMap(([, command]) => command.options);
+  return commands.flatMap(([, command]) => command.options);
+}
+
+/** Returns the command's own flags, which are never translated even if another tool uses the same names. */
+function ownFlags(options: readonly Option[], argv: readonly string[]): Map<string, boolean> {
   const isHost = hasRedisHostFlag(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
   const own = new Map<string, boolean>(isHost ? [] : [['-h', false]]);
   for (const { short = '', long = '', required } of options)

@@ -6,6 +6,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { shellWord } from '../../../shared/text/shell-word.ts';
 import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import {
@@ -68,7 +69,12 @@ If the command fails, watch exits with the same code.`,
   formats: recordFormats,
   // One JSON document per change.
   schema: ({ changeSchema }) => changeSchema,
-  traits: ({ exec }) => ({ isFollowing: !exec }),
+  traits: ({ exec }) => ({
+    isFollowing: !exec,
+    excessHint: ({ literals }) =>
+      literals &&
+      `to run a command for each change, use --exec ${shellWord(literals.map(shellWord).join(' '))}`,
+  }),
   action: watchKeys,
 });
 

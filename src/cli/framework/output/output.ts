@@ -91,7 +91,7 @@ export function noteWriter({ stderr }: Pick<CommandContext, 'stderr'>) {
  * when mokv is not on PATH.
  */
 export function formatStderrMessage(message: string, hint?: string, program = 'mokv'): string {
-  const runnable = hint?.replaceAll(/(?<='|: )mokv(?= [a-z-])/g, () => shellWord(program));
+  const runnable = hint?.replaceAll(/(?<='|: |&& )mokv(?= [a-z-])/g, () => shellWord(program));
   const hintLine = runnable === undefined ? '' : `hint: ${escapeLine(runnable)}\n`;
   return `mokv: ${escapeLine(message)}\n${hintLine}`;
 }
