@@ -10,7 +10,7 @@ it('get and exists accept multiple keys and report the missing ones', async () =
   const stderr = 'mokv: keys "x", "y" not found\n';
   expect(await cluster.run('get x a y')).toEqual({ exit: 3, stdout: 'a\t1\n', stderr });
   expect((await cluster.run('get a x --default 0 -j')).stdout).toBe(
-    '{"key":"a","value":"1"}\n{"key":"x","value":"0"}\n',
+    '{"key":"a","value":"1","rev":1}\n{"key":"x","value":"0"}\n',
   );
   expect(await cluster.run('exists a b')).toEqual({ exit: 0, stdout: '', stderr: '' });
   expect(await cluster.run('exists x a y')).toEqual({ exit: 3, stdout: '', stderr });

@@ -48,7 +48,8 @@ export const command = defineCommand({
   ],
   exitCodes: [0, 2, 3, 5, 6],
   notes: `Multiple keys are read at one revision and printed one per line, tab-separated or as JSON.
-If some keys do not exist, the rest are still printed and the exit code is 3.`,
+If some keys do not exist, the rest are still printed and the exit code is 3.
+JSON output includes rev, the revision to pass to 'mokv set --if-rev'.`,
   arguments: [argument('[keys...]', 'keys to read')],
   flags,
   formats: recordFormats,
@@ -118,7 +119,10 @@ async function readKeysAsOf(
 }
 
 function printWithValues(run: Run<typeof flags>, entries: Entries): Promise<number> {
-  return printEntries(withOptions(run, { ...run.options, values: true }), entries);
+  return printEntries(
+    withOptions(run, { ...run.options, values: true, hasRevision: true }),
+    entries,
+  );
 }
 
 function metaLines(run: Run<typeof flags>, meta: ItemRead): string[] {

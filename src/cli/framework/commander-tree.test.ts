@@ -20,7 +20,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-const json = '{"key":"a","value":"1"}\n';
+const json = '{"key":"a","value":"1","rev":1}\n';
 
 it.each<[string, CommandRun['environment'], string]>([
   ['get a', { output: 'json' }, json],

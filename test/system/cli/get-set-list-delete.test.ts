@@ -97,7 +97,7 @@ describe('set and get', () => {
       (await run('get c/b --max-lag 10s')).stdout === '3' ? true : undefined,
     );
     expect((await json('get c/b --max-lag 10s -j')).document).toEqual({
-      ...{ key: 'c/b', value: '3', age_ms: expect.any(Number) },
+      ...{ key: 'c/b', value: '3', rev: expect.any(Number), age_ms: expect.any(Number) },
     });
     await expectRun('get c/b --max-lag 1s --consistency linearizable', [
       ...[2, '', 'mokv: --max-lag cannot be used with a linearizable read'],

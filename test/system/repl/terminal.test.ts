@@ -152,7 +152,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await first.close();
     const second = await shell();
     await second.type('get a\r');
-    await second.showsAtEnd('"value":"1"}\nn1*> ');
+    await second.shows(/"value":"1","rev":\d+\}\nn1\*>$/);
   });
 
   it('cancels a command on Ctrl-C without exiting', async () => {

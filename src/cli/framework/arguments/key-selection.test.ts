@@ -27,7 +27,7 @@ describe('--prefix and --match', () => {
       'count --match */1': '2\n',
       'get --prefix a/': 'a/1\tx\na/2\ty\n',
       'get a/ --prefix --rev 1': 'a/1\tx\n',
-      'get --match b/* -j': '{"key":"b/1","value":"z"}\n',
+      'get --match b/* -j': '{"key":"b/1","value":"z","rev":3}\n',
       'exists --prefix a/ -j': '{"exists":true}\n',
       'ttl --match */1': 'a/1\tnever\nb/1\tnever\n',
       'export --match b*': '{"key":"b/1","value":"z","rev":3,"create_rev":3,"version":1}\n',

@@ -19,7 +19,8 @@ export const columnFlags = [
   flag('--values', 'print keys and values, tab-separated'),
   flag('--meta', 'print key, revision, version and expiry, tab-separated').conflicts('values'),
 ];
-type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> & RecordOptions;
+type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> &
+  RecordOptions & { readonly hasRevision?: boolean };
 
 export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
 
@@ -51,6 +52,8 @@ function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
   const json = () => ({
     ...keyFields(entry),
     ...(options.values && valueFields(value)),
+    // Go mökv servers have no revisions.
+    ...(options.hasRevision && { rev: entry.meta?.modRevision || undefined }),
     ...(meta && metaFields(meta)),
     age_ms: entry.ageMs,
   });

@@ -46,7 +46,9 @@ it('does not let a value terminate its record with -0', async () => {
 
 it('escapes terminal control characters in JSON', async () => {
   cluster.setKeys({ a: '\u009b2J\u202e' });
-  expect((await cluster.run('get a -j')).stdout).toBe('{"key":"a","value":"\\u009b2J\\u202e"}\n');
+  expect((await cluster.run('get a -j')).stdout).toBe(
+    '{"key":"a","value":"\\u009b2J\\u202e","rev":1}\n',
+  );
 });
 
 it('watch --exec continues past a key that cannot be passed in a variable', async () => {
