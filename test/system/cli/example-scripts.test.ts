@@ -7,6 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runSamples } from '../../support/manual/reader.ts';
+import { samplesOf } from '../../support/manual/samples.ts';
+import { canRun } from '../../support/prerequisites.ts';
 import {
   type CommandResult,
   compileCache,
@@ -35,12 +38,20 @@ afterAll(async () => {
 });
 
 /** Runs an example script with `mokv` on PATH and the cluster's certificates in HOME. */
-async function script(
+function script(
   name: string,
   args: readonly string[],
   variables: Readonly<Record<string, string>> = {},
 ): Promise<CommandResult> {
-  const child = spawn('bash', [join(scripts, name), ...args], {
+  return bash([join(scripts, name), ...args], variables);
+}
+
+async function bash(
+  args: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<CommandResult> {
+  const child = spawn('bash', args, {
+    cwd: home,
     env: {
       PATH: `${join(home, 'bin')}:${process.env.PATH}`,
       HOME: home,
@@ -66,6 +77,16 @@ function run(line: string): Promise<CommandResult> {
   const [first] = nodes as [NodeProcess, ...NodeProcess[]];
   return first.run(line.split(' '));
 }
+
+it.runIf(canRun('jq', 'the script patterns', ['jq', '--version']))(
+  'the patterns in docs/using/scripts.md print what the page shows',
+  async () => {
+    const samples = samplesOf('docs/using/scripts.md');
+    expect(await runSamples(samples, (text) => bash(['--norc', '-c', text]))).toEqual([]);
+    const job = `cut -d' ' -f6- crontab | sed 's|/usr/local/bin/|echo |' | sh`;
+    expect(await bash(['--norc', '-c', job])).toEqual({ code: 0, stdout: 'report\n', stderr: '' });
+  },
+);
 
 it('backup.sh keeps the newest snapshots, each of them verified', async () => {
   await run('set b/a 1');
