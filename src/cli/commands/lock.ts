@@ -16,7 +16,7 @@ import {
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { exitCodeOf, ReportedExit } from '../framework/exit-codes.ts';
 import { keyToPaste } from '../framework/output/key-to-paste.ts';
-import { printNote } from '../framework/output/output.ts';
+import { noteWriter, printNote } from '../framework/output/output.ts';
 import { connectionListeners } from './shared/keys/connection-listeners.ts';
 import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
 
@@ -93,9 +93,9 @@ async function acquire(
   const { LockKey } = await import('../../client/keys/lock.ts');
   const { options } = run;
   const mayWait = options.wait !== false && options.wait !== 0;
-  let holder = await firstInQueue(client, name, call);
+  let holder: Item | undefined = await firstInQueue(client, name, call);
   if (holder !== undefined && !mayWait) return failAsHeld(run, name, holder);
-  if (holder?.leaseId === 0) await printNote(run, 'waiting for the lock', strayKeyHint(holder));
+  if (holder?.leaseId === 0) noteWriter(run)('waiting for the lock', strayKeyHint(holder));
   const waitMs = mayWait ? options.wait : options.timeout;
   using timer = new LinkedAbortController(run.signal);
   const timeout =

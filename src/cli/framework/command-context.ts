@@ -114,7 +114,7 @@ export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw
 export interface OutputOptions {
   /** If undefined, the command picks a default, which may depend on whether stdout is a terminal. */
   readonly output?: OutputFormat;
-  readonly quiet?: boolean;
+  readonly quiet?: boolean | undefined;
   readonly color?: 'auto' | 'always' | 'never';
 }
 
