@@ -15,23 +15,25 @@ import {
 } from '../client/contexts/resolve-connection.ts';
 import { LinkedAbortController } from '../shared/async/abort.ts';
 import { ignoreMokvError, MokvError } from '../shared/errors.ts';
-import type { CommandShell, LineTerminal } from '../terminal/command-shell.ts';
+import type {
+  CommandShell,
+  LineAdvice,
+  LineCompletion,
+  LineTerminal,
+  OwnCommand,
+} from '../terminal/command-shell.ts';
 import { escapeLine } from '../terminal/escape-control.ts';
 import { splitTyped } from '../terminal/shell-words.ts';
 import { type Line, plain, type Tone, textOf } from '../terminal/styled-text.ts';
 import { expandTabs } from '../terminal/terminal-text.ts';
+import { adviseLine } from './editor/advise.ts';
 import { completeLine } from './editor/complete.ts';
-import { hintFor } from './editor/hint.ts';
 import { History, historyPath } from './editor/history.ts';
 import { runInteractiveLine } from './interpreter/interpreter.ts';
 import { noInput, Session } from './session/session.ts';
 import { defaultSettings } from './session/settings.ts';
 
 const limits = {
-  /**
-   * Tab completion timeout. It is longer than in the REPL, because completion in the dashboard does not block typing.
-   */
-  completionMs: 2000,
   connectMs: 2000,
   /** Output that never ends its line, such as `watch -0`, is broken here. Fits the largest value. */
   lineCharacters: 2 * 1024 * 1024,
@@ -154,14 +156,14 @@ class ConsoleShell implements CommandShell {
     }
   }
 
-  complete(line: string): ReturnType<CommandShell['complete']> {
+  complete(line: string, own: readonly OwnCommand[]): Promise<LineCompletion> {
     // Don't use the session's signal: it belongs to the last command and may already be aborted.
-    const own = { clients: this.#clients, signal: this.#closing.signal };
-    return completeLine({ ...this.#session.context, ...own }, line, limits.completionMs);
+    const separate = { clients: this.#clients, signal: this.#closing.signal };
+    return completeLine({ ...this.#session.context, ...separate }, line, own);
   }
 
-  hint(line: string): Promise<string> {
-    return hintFor(this.#session.context, line);
+  advise(line: string, own: readonly OwnCommand[]): Promise<LineAdvice> {
+    return adviseLine(this.#session.context, line, own);
   }
 
   isInTransaction(): boolean {

@@ -1,17 +1,15 @@
 import { Readable } from 'node:stream';
-import type { ChalkInstance } from 'chalk';
-import type { OutputStream } from '../cli/framework/command-context.ts';
 import { errorReport } from '../cli/framework/report-error.ts';
 import { LinkedAbortController, onAbort } from '../shared/async/abort.ts';
 import { within } from '../shared/async/within.ts';
-import { bracketedPaste, PastedText } from '../terminal/paste.ts';
-import { splitTyped } from '../terminal/shell-words.ts';
+import type { LineAdvice } from '../terminal/command-shell.ts';
+import { plain } from '../terminal/styled-text.ts';
+import { adviseLine } from './editor/advise.ts';
 import { completeLine } from './editor/complete.ts';
-import { hintFor } from './editor/hint.ts';
 import type { History } from './editor/history.ts';
 import { LineEditor } from './editor/line-editor.ts';
 import { ConnectionMonitor, type ConnectionStatus, formatPrompt } from './editor/prompt.ts';
-import { type Keyboard, TerminalInput } from './editor/terminal-input.ts';
+import type { PromptScreen } from './editor/prompt-screen.ts';
 import { runInteractiveLine } from './interpreter/interpreter.ts';
 import { fitsWindow, runPager } from './output/pager.ts';
 import type { TerminalOutput } from './output/terminal-output.ts';
@@ -23,16 +21,14 @@ const limits = {
   firstResponseMs: 1000,
 } as const;
 
-const continuationPrompt = '... ';
-
 interface InteractiveShellOptions {
   readonly session: Session;
   readonly history: History;
   readonly screen: TerminalOutput;
-  readonly paint: ChalkInstance;
-  readonly input: Keyboard;
-  /** The terminal stream that the line editor writes to. */
-  readonly output: OutputStream;
+  readonly promptScreen: PromptScreen;
+  readonly input: NodeJS.ReadStream;
+  /** The terminal itself, whereas commands write to `screen`. */
+  readonly output: NodeJS.WriteStream;
   /** Aborting this signal exits the REPL. */
   readonly signal: AbortSignal;
   report(error: unknown): Promise<void>;
@@ -41,14 +37,9 @@ interface InteractiveShellOptions {
 /** Connects the line editor, the session and the output of commands. */
 export class InteractiveShell {
   readonly #options: InteractiveShellOptions;
-  readonly #input: TerminalInput;
   readonly #editor: LineEditor;
   readonly #monitor: ConnectionMonitor;
-  readonly #pasted = new PastedText();
   readonly #exited = Promise.withResolvers<void>();
-  readonly #lines: string[] = [];
-  /** The lines entered so far of a multiline command with an unterminated quote. */
-  #unfinished = '';
   /** Cancels the running commands. Undefined when idle. */
   #running: LinkedAbortController | undefined;
   /** The stdin of the command that is waiting for input. */
@@ -56,18 +47,18 @@ export class InteractiveShell {
   #promptedAt = 0;
 
   constructor(options: InteractiveShellOptions) {
-    const { session, input, output } = options;
+    const { session, history, input, output, promptScreen } = options;
     this.#options = options;
-    this.#input = new TerminalInput(input, {
-      paste: (text) => this.#editor.insert(this.#pasted.add(text)),
-      interrupt: () => this.#interrupt(),
-    });
-    this.#editor = new LineEditor(this.#input, output, {
-      line: (text) => this.#onLine(text),
-      interrupt: () => this.#interrupt(),
-      close: () => this.#exit(),
-      complete: (line) => completeLine(session.context, this.#unfinished + line),
-      hint: async (line) => (this.#showsHints ? hintFor(session.context, line) : ''),
+    this.#editor = new LineEditor({
+      stdin: input,
+      stdout: output,
+      screen: promptScreen,
+      history,
+      complete: (line) => completeLine(session.context, line),
+      advise: (line) => this.#advise(line),
+      onLine: (text) => this.#onLine(text),
+      onInterrupt: (wasReading) => this.#interrupt(wasReading),
+      onEnd: () => this.#exit(),
     });
     this.#monitor = new ConnectionMonitor(session, (now, before) =>
       this.#onStatusChange(now, before),
@@ -76,45 +67,32 @@ export class InteractiveShell {
 
   /** Resolves when the user exits or the signal is aborted. */
   async run(): Promise<void> {
-    const { output, history, signal } = this.#options;
-    using _ = onAbort(signal, () => this.#exit());
-    this.#editor.history = history.entries;
+    using _ = onAbort(this.#options.signal, () => this.#exit());
+    this.#editor.start();
     await within(limits.firstResponseMs, this.#monitor.refresh());
-    output.write(bracketedPaste.on);
-    this.#prompt();
+    if (this.#running === undefined) this.#prompt();
     await this.#exited.promise;
     this.#monitor.close();
-    this.#editor.close();
-    this.#input.stopReading();
-    output.write(signal.aborted ? `${bracketedPaste.off}\n` : bracketedPaste.off);
+    this.#editor.endLine();
+    this.#editor.stop();
   }
 
   /** Passes the next line to a command that reads its stdin. */
   requestLine(input: PromptedInput): void {
-    const { screen } = this.#options;
     this.#waitingInput = input;
     this.#promptedAt = performance.now();
-    this.#editor.promptOver(screen.lastLine);
-    this.#input.release();
+    this.#editor.ask(this.#options.screen.lastLine);
   }
 
   async lend<Result>(work: () => Promise<Result>): Promise<Result> {
-    const { output, session } = this.#options;
-    // Detach the resize listeners, or the line editor would redraw its prompt while a child program (e.g. the pager) is
-    // using the terminal.
-    const redraws = output.listeners('resize') as (() => void)[];
-    output.removeAllListeners('resize').write(bracketedPaste.off);
-    this.#input.stopReading();
+    const { session } = this.#options;
+    this.#editor.stop();
     const lentAt = performance.now();
     try {
       return await work();
     } finally {
       session.userWaitMs += performance.now() - lentAt;
-      if (!session.isExiting) {
-        this.#input.resumeReading();
-        output.write(bracketedPaste.on);
-        for (const redraw of redraws) output.on('resize', redraw);
-      }
+      if (!session.isExiting) this.#editor.start();
     }
   }
 
@@ -140,18 +118,11 @@ export class InteractiveShell {
     this.#editor.clearScreen();
   }
 
-  #onLine(text: string): void {
-    const { history, screen } = this.#options;
-    // readline has added the raw line to its own history, so replace that list with ours.
-    this.#editor.history = history.entries;
-    screen.forgetLastLine();
-    if (this.#waitingInput !== undefined) {
-      this.#input.hold();
-      this.#endPendingInput()?.answer(text);
-      return;
-    }
-    this.#lines.push(text);
-    if (this.#running === undefined) void this.#runLines();
+  #onLine(text: string | undefined): void {
+    this.#options.screen.forgetLastLine();
+    if (this.#waitingInput !== undefined) this.#endPendingInput()?.answer(text);
+    else if (text === undefined) this.#exit();
+    else void this.#runEntry(text);
   }
 
   /** Stops waiting for input and returns the stdin that was waiting, if any. */
@@ -163,61 +134,40 @@ export class InteractiveShell {
     return input;
   }
 
-  async #runLines(): Promise<void> {
-    this.#input.hold();
-    for (;;) {
-      const line = this.#lines.shift();
-      if (line === undefined || this.#options.session.isExiting) break;
-      const text = this.#unfinished + this.#pasted.expand(line);
-      const { open } = splitTyped(text);
-      this.#unfinished = open === undefined ? '' : `${text}\n`;
-      if (open === undefined) await this.#runEntry(text);
-    }
-    if (this.#options.session.isExiting) return this.#exit();
-    this.#prompt();
-    this.#input.release();
-  }
-
   async #runEntry(text: string): Promise<void> {
     const { session, history, screen, signal, report } = this.#options;
-    if (text.trim() === '') return;
     using running = new LinkedAbortController(signal);
     // Set this first: saving the history can be slow, and Ctrl-C must cancel the entry meanwhile.
     this.#running = running;
     await history.add(text).catch(report);
-    this.#editor.history = history.entries;
-    if (!running.signal.aborted) await runInteractiveLine(session, text, running.signal);
+    if (text.trim() !== '') {
+      if (!running.signal.aborted)
+        await runInteractiveLine(session, text, running.signal).catch(report);
+      screen.ensureNewLine();
+      screen.forgetLastLine();
+      void this.#monitor.refresh();
+    }
     this.#running = undefined;
     this.#waitingInput = undefined;
-    screen.ensureNewLine();
-    screen.forgetLastLine();
-    void this.#monitor.refresh();
+    if (session.isExiting) this.#exit();
+    else this.#prompt();
   }
 
   /** Ctrl-C stops the running commands, or abandons the typed line. */
-  #interrupt(): void {
+  #interrupt(wasReading: boolean): void {
     const { screen } = this.#options;
-    if (this.#running !== undefined) {
-      if (this.#endPendingInput() === undefined) screen.stderr.write('^C\n');
-      else this.#editor.abandonLine();
-      screen.forgetLastLine();
-      this.#lines.length = 0;
-      this.#input.hold();
-      this.#running.abort('SIGINT');
+    if (this.#running === undefined) {
+      this.#prompt();
       return;
     }
-    this.#unfinished = '';
-    this.#editor.abandonLine();
-    this.#prompt();
+    if (!wasReading) screen.stderr.write('^C\n');
+    this.#endPendingInput();
+    screen.forgetLastLine();
+    this.#running.abort('SIGINT');
   }
 
   #prompt(): void {
-    this.#editor.prompt(this.#promptText());
-  }
-
-  #promptText(): string {
-    const { session, paint } = this.#options;
-    if (this.#unfinished !== '') return continuationPrompt;
+    const { session } = this.#options;
     const { production } = session.connection;
     const text = formatPrompt({
       context: shownContext(session.connection),
@@ -227,12 +177,15 @@ export class InteractiveShell {
       link: this.#monitor.link,
       folder: session.prefix,
     });
-    return production ? paint.red(text) : paint.cyan(text);
+    this.#editor.prompt(plain(text, production ? 'bad' : 'focus'));
   }
 
-  get #showsHints(): boolean {
-    const isEntry = this.#waitingInput === undefined && this.#unfinished === '';
-    return isEntry && this.#options.session.settings.hints === 'on';
+  async #advise(line: string): Promise<LineAdvice> {
+    const { context, settings } = this.#options.session;
+    // A screen reader would repeat each word that changes its color, and the hint after each key.
+    if (context.environment.screenReader === 'true') return { marks: [], hint: '' };
+    const advice = await adviseLine(context, line);
+    return settings.hints === 'on' ? advice : { ...advice, hint: '' };
   }
 
   #onStatusChange(now: ConnectionStatus, before: ConnectionStatus): void {
@@ -244,7 +197,7 @@ export class InteractiveShell {
       const { environment } = this.#options.session.context;
       this.#editor.printAbove(errorReport(failure, environment).text);
     }
-    this.#editor.changePrompt(this.#promptText());
+    this.#prompt();
   }
 
   #exit(): void {
@@ -261,7 +214,8 @@ export class PromptedInput extends Readable {
   readonly #requestLine: (input: PromptedInput) => void;
 
   constructor(requestLine: (input: PromptedInput) => void) {
-    super();
+    // Reading ahead would take the user's next command as input.
+    super({ highWaterMark: 0 });
     this.#requestLine = requestLine;
   }
 

@@ -9,7 +9,7 @@ import { resolveConnection } from '../client/contexts/resolve-connection.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import { History, historyPath } from './editor/history.ts';
-import type { Keyboard } from './editor/terminal-input.ts';
+import { PromptScreen } from './editor/prompt-screen.ts';
 import { InteractiveShell, PromptedInput } from './interactive-shell.ts';
 import { TerminalOutput } from './output/terminal-output.ts';
 import { readSettings, writeSettings } from './saved-settings.ts';
@@ -58,14 +58,14 @@ export async function runInteractive(
   });
   const saved = await History.open(historyPath(environment)).catch(reportExpected);
   const history = saved ?? (await History.open(undefined));
-  // runShell has checked that stdin is a terminal.
-  const input = outer.stdin as Keyboard;
-  const output = outer.stdout;
+  // runShell has checked that both are terminals.
+  const input = outer.stdin as NodeJS.ReadStream;
+  const output = outer.stdout as NodeJS.WriteStream;
   const shell: InteractiveShell = new InteractiveShell({
     session,
     history,
     screen,
-    paint,
+    promptScreen: new PromptScreen(output, await loadChalk(1), paint.level > 0),
     input,
     output,
     signal,

@@ -1,5 +1,5 @@
 import type { AttemptTrace } from '../client/routing/routed-calls.ts';
-import type { Line } from './styled-text.ts';
+import type { Line, Tone } from './styled-text.ts';
 
 /** A REPL embedded in a program that owns the terminal. This is the dashboard's only interface to the CLI. */
 export interface CommandShell {
@@ -11,14 +11,19 @@ export interface CommandShell {
    * @returns the exit code of the first command that fails.
    */
   run(line: string, terminal: LineTerminal): Promise<number>;
-  complete(line: string): Promise<LineCompletion>;
-  /** Returns the argument hint to show after the line. */
-  hint(line: string): Promise<string>;
+  complete(line: string, own: readonly OwnCommand[]): Promise<LineCompletion>;
+  advise(line: string, own: readonly OwnCommand[]): Promise<LineAdvice>;
   isInTransaction(): boolean;
   /** The current folder, as set by `cd`. Empty at the root. */
   folder(): string;
   /** Cancels the running command and closes the REPL. */
   close(): Promise<void>;
+}
+
+/** A command that the owner of the terminal runs itself. */
+export interface OwnCommand {
+  readonly word: string;
+  readonly description: string;
 }
 
 /** The virtual terminal in which a command line runs. */
@@ -43,8 +48,35 @@ export interface LineTerminal {
   readonly lend?: (work: () => Promise<number>) => Promise<number>;
 }
 
-/** Completion candidates for `typed`, the partial word at the end of the line. */
+/** The completions of `typed`, the partial word at the end of the line. */
 export interface LineCompletion {
-  readonly candidates: readonly string[];
+  readonly candidates: readonly LineCandidate[];
   readonly typed: string;
+  /** What can replace `typed` without ruling out any name, even one that is not among the candidates. */
+  readonly common: string;
+  /** Whether more names match than the candidates. */
+  readonly isCutOff: boolean;
+}
+
+export interface LineCandidate {
+  /** The quoted word, followed by a space if it is complete. */
+  readonly text: string;
+  readonly label: string;
+  readonly tone: Tone;
+  readonly description: string;
+}
+
+/** How to show a line that is being typed. */
+export interface LineAdvice {
+  /** Later marks take precedence. */
+  readonly marks: readonly Mark[];
+  /** Shown after the line: the missing arguments, or what is wrong. */
+  readonly hint: string;
+}
+
+/** The style of a range of offsets. */
+export interface Mark {
+  readonly start: number;
+  readonly end: number;
+  readonly tone: Tone;
 }

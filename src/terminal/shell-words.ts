@@ -1,9 +1,9 @@
-import { MokvError } from '../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../shared/errors.ts';
 import { isJson } from '../shared/formats/json.ts';
 import { limits } from '../shared/keys/size-limits.ts';
 
 /** A parsed word and its offsets in the input. */
-interface Word {
+export interface Word {
   readonly value: string;
   /**
    * The word's value with quoted shell metacharacters replaced by `_`. Undefined if the word has no quoted
@@ -56,6 +56,16 @@ export function splitTyped(text: string): SplitText & { readonly pipe?: string }
   return bar === undefined
     ? whole
     : { ...splitText(text.slice(0, bar.start)), pipe: text.slice(bar.end).trim() };
+}
+
+/** Like `splitTyped`, for input that is still being edited: text with too many words has no commands. */
+export function trySplitTyped(text: string): ReturnType<typeof splitTyped> {
+  try {
+    return splitTyped(text);
+  } catch (error) {
+    ignoreMokvError(error);
+    return { commands: [], open: undefined };
+  }
 }
 
 /** Skips whitespace, comments and line continuations. */

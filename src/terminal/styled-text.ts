@@ -22,7 +22,7 @@ export interface Style {
 
 /**
  * The style for each tone. Each color has one meaning: red is a failure, magenta a warning, green healthy, cyan the
- * focus, and blue a name. Only diffs also use red and green. Yellow and dark blue are avoided, because neither is
+ * focus, and blue a name. Only diffs and typed commands use them otherwise. Yellow and dark blue are avoided, because neither is
  * readable on both light and dark backgrounds.
  */
 export const styles = {
@@ -41,6 +41,9 @@ export const styles = {
   // Syntax highlighting: strings, and literals (numbers, booleans and null).
   string: {},
   literal: { bold: true },
+  // A command as it is typed.
+  flag: { color: 'cyan' },
+  quoted: { color: 'green' },
   // The lines of a diff, and the words in them that changed.
   added: { color: 'green' },
   removed: { color: 'red' },

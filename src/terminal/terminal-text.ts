@@ -23,7 +23,17 @@ export function printable(text: string, charset: Charset): string {
 
 /** Splits text into the characters that a reader perceives. */
 export function graphemesOf(text: string): readonly string[] {
+  if (isAscii(text)) return [...text];
   return Array.from(graphemes.segment(text), ({ segment }) => segment);
+}
+
+/** Returns the bounds of the grapheme that contains the code unit at `index`, or undefined outside the text. */
+export function graphemeAt(
+  text: string,
+  index: number,
+): { readonly start: number; readonly end: number } | undefined {
+  const found = graphemes.segment(text).containing(index);
+  return found && { start: found.index, end: found.index + found.segment.length };
 }
 
 /** Like `printable`, but shows newlines and tabs as readable symbols. For typed or pasted input. */

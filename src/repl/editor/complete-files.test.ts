@@ -27,6 +27,16 @@ it.each<[string, string[]]>([
   ['apply DIR/gone/', []],
 ])('completes file names in %j', async (line, expected) => {
   const inDirectory = (text: string): string => text.replace('DIR', directory);
-  const { candidates } = await completeLine(commandContext([]), inDirectory(line), 10_000);
-  expect(candidates).toEqual(expected.map(inDirectory));
+  const { candidates } = await completeLine(commandContext([]), inDirectory(line));
+  expect(candidates.map(({ text }) => text)).toEqual(expected.map(inDirectory));
+});
+
+it('does not let the first 200 files decide what Tab inserts', async () => {
+  const names = [...Array.from({ length: 200 }, (_, at) => `log-a${at}`), 'log-b'];
+  for (const name of names) await writeFile(join(directory, 'conf', name), '');
+  expect(await completeLine(commandContext([]), `apply ${directory}/conf/`)).toMatchObject({
+    candidates: { length: 200 },
+    common: `${directory}/conf/log-`,
+    isCutOff: true,
+  });
 });

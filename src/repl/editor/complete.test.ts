@@ -40,12 +40,34 @@ describe('completeLine', () => {
     ['LEADER SH', ['SHOW '], 'SH'],
     ['List --consist', ['--consistency '], '--consist'],
     ['mul', ['multi '], 'mul'],
-    ['se', ['serve ', 'set ', 'servers '], 'se'],
+    ['se', ['serve ', 'servers ', 'set '], 'se'],
     ['SETE', ['SETEX '], 'SETE'],
     ['endpoint he', ['health '], 'he'],
   ])('%j', async (line, candidates, typed) => {
-    expect(await completeLine(context(), line, 60_000)).toEqual({ candidates, typed });
+    expect(await completeLine(context(), line)).toMatchObject({
+      candidates: candidates.map((text) => ({ text })),
+      typed,
+    });
   });
+
+  it.each([
+    ['lea', 'lea'],
+    ['le', 'lea'],
+    ['LE', 'LEA'],
+    ['"statu', 'status '],
+    ['nonsense', 'nonsense'],
+  ])('replaces %j with %j', async (line, common) => {
+    expect(await completeLine(context(), line)).toMatchObject({ common });
+  });
+
+  it.each(['', '.', 'member ', 'list --', 'help '])(
+    'describes all that follows %j',
+    async (line) => {
+      const { candidates } = await completeLine(context(), line);
+      expect(candidates.length).toBeGreaterThan(1);
+      expect(candidates.filter(({ description }) => description === '')).toEqual([]);
+    },
+  );
 });
 
 describe('hintFor', () => {

@@ -10,12 +10,12 @@ import { type CommandContext, findCommand } from '../../cli/framework/command-co
 import { positionAfter } from '../../cli/framework/completion/complete-words.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
+import { trySplitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { dotCommandArguments } from '../interpreter/dot-commands.ts';
 
 /** Returns the inline hint shown at the end of a line, such as " <key> [value]", or an empty string. */
 export async function hintFor(context: CommandContext, line: string): Promise<string> {
-  const { commands, open, pipe } = splitTyped(line);
+  const { commands, open, pipe } = trySplitTyped(line);
   const words = withoutRepeat((commands.at(-1) ?? []).map(({ value }) => value));
   const [first] = words;
   if (first === undefined || open !== undefined || pipe !== undefined) return '';

@@ -40,11 +40,11 @@ export class History {
     return this.#entries;
   }
 
-  /** Adds an entry. A multiline entry is joined into one line. */
+  /** Adds an entry. The file has one entry per line, so a multiline entry is joined there. */
   async add(text: string): Promise<void> {
     const entry = toSingleLine(text);
-    if (entry.trim() === '' || entry === this.#entries[0]) return;
-    this.#entries.unshift(entry);
+    if (entry.trim() === '' || text === this.#entries[0]) return;
+    this.#entries.unshift(text);
     this.#entries.splice(limits.entriesMax);
     if (this.#path === undefined || !mayBeSaved(entry)) return;
     await appendFile(this.#path, `${entry}\n`, { mode: 0o600 }).catch(

@@ -1,156 +1,242 @@
-import { cursorTo, type Key, moveCursor } from 'node:readline';
-import { type REPLServer, start } from 'node:repl';
-import type { OutputStream } from '../../cli/framework/command-context.ts';
-import type { LineCompletion } from '../../terminal/command-shell.ts';
-import type { TerminalInput } from './terminal-input.ts';
+import { stripVTControlCharacters } from 'node:util';
+import { within } from '../../shared/async/within.ts';
+import type { LineAdvice, LineCompletion } from '../../terminal/command-shell.ts';
+import { applyKey, continueCommand, insertText } from '../../terminal/editor/apply-key.ts';
+import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
+import { startRecall, startsRecall } from '../../terminal/editor/history-recall.ts';
+import { cellsOf, layoutEditor, type Row, wrapCells } from '../../terminal/editor/layout.ts';
+import { withCompletion } from '../../terminal/editor/menu.ts';
+import { altKey, type KeyPress } from '../../terminal/input/key-press.ts';
+import { Keyboard } from '../../terminal/input/keyboard.ts';
+import { pastedLines } from '../../terminal/input/paste.ts';
+import { stopProcess } from '../../terminal/input/stop-process.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import type { PromptScreen } from './prompt-screen.ts';
 
-interface LineEditorEvents {
-  line(text: string): void;
-  /** Called for Ctrl-C. */
-  interrupt(): void;
-  /** Called for Ctrl-D on an empty line, and at the end of the input. */
-  close(): void;
+const limits = {
+  /** How long the keys after Tab wait for its completion. A later result applies only if nothing was typed. */
+  completionMs: 150,
+} as const;
+
+const noAdvice: LineAdvice = { marks: [], hint: '' };
+
+interface LineEditorOptions {
+  readonly stdin: NodeJS.ReadStream;
+  readonly stdout: NodeJS.WriteStream;
+  readonly screen: PromptScreen;
+  readonly history: { readonly entries: readonly string[] };
   complete(line: string): Promise<LineCompletion>;
-  /** Called after each key when the cursor is at the end of the line. */
-  hint(line: string): Promise<string>;
+  advise(line: string): Promise<LineAdvice>;
+  /** Called for Enter, and with undefined for Ctrl-D on an empty line. Reading stops until the next prompt. */
+  onLine(text: string | undefined): void;
+  /** Called for Ctrl-C, after the input and the keys that were typed ahead have been discarded. */
+  onInterrupt(wasReading: boolean): void;
+  /** Called when the terminal has disconnected. */
+  onEnd(): void;
 }
 
-/**
- * Extends REPLServer with members that exist in all supported Node versions but are missing from the type definitions.
- */
-type ReplServer = REPLServer & {
-  /** History entries, newest first. */
-  history: string[];
-  /** How many rows the cursor is below the start of the prompt. */
-  prevRows: number;
-  clearLine(): void;
-};
-
-/**
- * Uses Node's REPL as a line editor with history, search and completion. The built-in line and Ctrl-C handlers are
- * removed, because they would run lines concurrently and exit on a second Ctrl-C.
- */
+/** Connects the editor model to a terminal. Keys that arrive between prompts wait for the next one. */
 export class LineEditor {
-  readonly #server: ReplServer;
-  readonly #output: OutputStream;
-  readonly #events: LineEditorEvents;
-  #isSearching = false;
-  #hintGeneration = 0;
+  readonly #options: LineEditorOptions;
+  readonly #keyboard: Keyboard;
+  #editor = newEditor();
+  #advice = noAdvice;
+  /** Undefined between prompts. A question has no history, completion, highlighting or further lines. */
+  #reading: { readonly prompt: Line; readonly isQuestion: boolean } | undefined;
+  #typedAhead: (() => void)[] = [];
+  /** Whether later keys wait for the last one to take effect. */
+  #isBusy = false;
+  #isAfterEscape = false;
+  #isOn = false;
+  #drawing: NodeJS.Immediate | undefined;
 
-  constructor(input: TerminalInput, output: OutputStream, events: LineEditorEvents) {
-    this.#output = output;
-    this.#events = events;
-    this.#server = start({
-      prompt: '',
-      input,
-      output,
-      terminal: true,
-      useColors: false,
-      preview: false,
-      eval: () => undefined,
-      completer: (line: string, done: CompletionCallback) => void this.#complete(line, done),
-    }) as ReplServer;
-    this.#server.removeAllListeners('line').on('line', (text: string) => events.line(text));
-    this.#server.removeAllListeners('SIGINT').on('SIGINT', () => events.interrupt());
-    this.#server.on('close', () => events.close());
-    input.prependListener('keypress', () => this.#clearHint());
-    input.on('keypress', (text: string | undefined, key: Key) => this.#onKey(text, key));
+  constructor(options: LineEditorOptions) {
+    this.#options = options;
+    this.#keyboard = new Keyboard(options, {
+      press: (key) => {
+        if (key === 'ctrl-c') this.#interrupt();
+        else if (key === 'ctrl-z') void this.#suspend();
+        else this.#enqueue(() => this.#press(key));
+      },
+      paste: (text) => this.#enqueue(() => this.#edit(insertText(this.#editor, pastedLines(text)))),
+    });
+    // These stay after `stop`, since a terminal that has disconnected can still emit errors.
+    options.stdin.on('end', options.onEnd).on('error', options.onEnd);
   }
 
-  set history(entries: readonly string[]) {
-    this.#server.history = [...entries];
+  /** Takes the terminal. */
+  start(): void {
+    this.#isOn = true;
+    this.#options.stdout.on('resize', this.#onResize);
+    this.#keyboard.start();
   }
 
-  /** Draws the prompt and the current input on the cursor's line. */
-  prompt(text: string): void {
-    this.#server.setPrompt(text);
-    this.#server.prompt(true);
+  /** Restores the terminal, for another program or for good. */
+  stop(): void {
+    this.#isOn = false;
+    this.#options.stdout.off('resize', this.#onResize);
+    this.#keyboard.stop();
   }
 
-  /** Reads input using a prompt that is already on the screen. */
-  promptOver(text: string): void {
-    this.#server.setPrompt(text);
-    this.#server.prevRows = this.#server.getCursorPos().rows;
-    this.#server.prompt(true);
+  /** Reads a command, or replaces the prompt while the user types one. */
+  prompt(prompt: Line): void {
+    if (this.#reading?.isQuestion !== false) this.#options.screen.adopt([]);
+    this.#read(prompt, false);
   }
 
-  /** Replaces the prompt while the user types. */
-  changePrompt(text: string): void {
-    this.#server.setPrompt(text);
-    if (!this.#isSearching) this.#server.prompt(true);
-  }
-
-  /** Inserts text at the cursor, as if it were typed. */
-  insert(text: string): void {
-    this.#server.write(text);
-  }
-
-  /** Leaves the line on the screen and starts an empty one. */
-  abandonLine(): void {
-    if (this.#isAtEnd()) this.#output.write('^C');
-    this.#server.clearLine();
+  /** Reads the answer to a question that is already on the screen. */
+  ask(question: string): void {
+    const { screen } = this.#options;
+    const prompt = plain(stripVTControlCharacters(question));
+    screen.adopt(wrapCells(cellsOf(prompt, 'unicode'), screen.columns));
+    this.#read(prompt, true);
   }
 
   /** Prints whole lines above the prompt. */
   printAbove(text: string): void {
-    moveCursor(this.#output, 0, -this.#server.getCursorPos().rows);
-    cursorTo(this.#output, 0);
-    this.#output.write(`\x1b[J${text}`);
-    this.#server.prevRows = 0;
-    this.#server.prompt(true);
+    this.#options.screen.draw([]);
+    this.#options.stdout.write(text);
+    this.#draw();
   }
 
   clearScreen(): void {
-    this.#output.write('\x1b[H\x1b[2J');
+    this.#options.stdout.write('\x1b[H\x1b[2J');
+    this.#options.screen.adopt([]);
+    this.#draw();
   }
 
-  close(): void {
-    this.#server.close();
+  /** Leaves the input on the screen without its hint and menu, and moves to the next line. */
+  endLine(suffix = ''): void {
+    if (this.#reading === undefined) return;
+    const { screen, stdout } = this.#options;
+    const { text } = this.#editor;
+    const rows = this.#layout(newEditor(text + suffix), { ...this.#advice, hint: '' });
+    const typed = rows.map((row) => row.filter(({ isCursor }) => !isCursor));
+    screen.draw(typed.filter((row) => row.length > 0));
+    stdout.write('\r\n');
+    screen.adopt([]);
   }
 
-  async #complete(line: string, done: CompletionCallback): Promise<void> {
-    const { candidates, typed } = await this.#events.complete(line);
-    done(null, [[...candidates], typed]);
-    // Defer the argument hint until the line editor has inserted the completion.
-    setImmediate(() => void this.#showHint());
+  #read(prompt: Line, isQuestion: boolean): void {
+    this.#reading = { prompt, isQuestion };
+    this.#draw();
+    this.#replay();
   }
 
-  #onKey(text: string | undefined, key: Key): void {
-    this.#isSearching = isSearchKey(key) || (this.#isSearching && staysInSearch(text, key));
-    void this.#showHint();
+  #enqueue(input: () => void): void {
+    this.#typedAhead.push(input);
+    this.#replay();
   }
 
-  #clearHint(): void {
-    this.#hintGeneration += 1;
-    if (!this.#isSearching && this.#isAtEnd()) this.#output.write('\x1b[J');
+  #replay(): void {
+    while (this.#reading && !this.#isBusy && this.#typedAhead.length > 0)
+      this.#typedAhead.shift()?.();
   }
 
-  async #showHint(): Promise<void> {
-    const generation = this.#hintGeneration;
-    const { line } = this.#server;
-    if (this.#isSearching || line === '' || !this.#isAtEnd()) return;
-    const hint = await this.#events.hint(line);
-    const freeColumns = (this.#output.columns ?? 80) - this.#server.getCursorPos().cols - 1;
-    // Replace non-ASCII characters, because moving the cursor back assumes one column per character.
-    const shown = hint.replace(/[^ -~]/gu, '?').slice(0, Math.max(freeColumns, 0));
-    if (shown === '' || generation !== this.#hintGeneration) return;
-    this.#output.write(`\x1b[2m${shown}\x1b[22m\x1b[${shown.length}D`);
+  async #holdKeysDuring(work: Promise<unknown>): Promise<void> {
+    this.#isBusy = true;
+    await work;
+    this.#isBusy = false;
+    this.#replay();
   }
 
-  #isAtEnd(): boolean {
-    return this.#server.cursor === this.#server.line.length;
+  #press(pressed: KeyPress): void {
+    // As in Emacs, Esc before a key stands for Alt.
+    const key = (this.#isAfterEscape && altKey(pressed)) || pressed;
+    const editor = this.#editor;
+    const isEmpty = editor.text === '' && editor.mode === undefined;
+    const isEnd = key === 'ctrl-d' && isEmpty;
+    const edited = isEnd ? undefined : (applyKey(editor, key) ?? this.#editCommand(key));
+    this.#isAfterEscape = key === 'escape' && edited === undefined;
+    if (edited !== undefined) this.#edit(edited);
+    else if (isEnd) this.#submit(undefined);
+    else if (key === 'enter') void this.#holdKeysDuring(this.#enter());
+    else if (key === 'ctrl-l') this.clearScreen();
+    else if (key === 'tab' && !this.#reading?.isQuestion)
+      void this.#holdKeysDuring(within(limits.completionMs, this.#complete()));
   }
-}
 
-type CompletionCallback = (error: Error | null, result: [string[], string]) => void;
+  #editCommand(key: KeyPress): Editor | undefined {
+    if (this.#reading?.isQuestion) return undefined;
+    if (startsRecall(key)) return startRecall(this.#editor, key, this.#options.history.entries);
+    return continueCommand(this.#editor, key);
+  }
 
-function isSearchKey({ ctrl, name }: Key): boolean {
-  return Boolean(ctrl) && (name === 'r' || name === 's');
-}
+  #edit(editor: Editor): void {
+    if (editor.text !== this.#editor.text) this.#advice = { ...this.#advice, hint: '' };
+    this.#editor = editor;
+    // Draw once for all keys that arrive together.
+    this.#drawing ??= setImmediate(async () => {
+      this.#drawing = undefined;
+      await this.#advise();
+      this.#draw();
+    });
+  }
 
-/** Mirrors Node's history search: typing continues the search, and any other key exits it. */
-function staysInSearch(text: string | undefined, { ctrl, meta, name }: Key): boolean {
-  if (name === 'backspace' || (ctrl && (name === 'h' || name === 'w'))) return true;
-  const ends = ctrl || meta || name === 'return' || name === 'enter' || name === 'escape';
-  return !ends && text !== undefined && text !== '';
+  async #advise(): Promise<void> {
+    const { text } = this.#editor;
+    const advice =
+      this.#reading?.isQuestion === false ? await this.#options.advise(text) : noAdvice;
+    if (text === this.#editor.text) this.#advice = advice;
+  }
+
+  async #complete(): Promise<void> {
+    const editor = this.#editor;
+    const found = await this.#options.complete(editor.text.slice(0, editor.cursor));
+    if (this.#editor === editor) this.#edit(withCompletion(editor, found));
+  }
+
+  /** Highlights the line before submitting it, since Enter may have arrived together with the text. */
+  async #enter(): Promise<void> {
+    const editor = this.#editor;
+    await this.#advise();
+    if (this.#editor === editor) this.#submit(editor.text);
+  }
+
+  #submit(text: string | undefined): void {
+    this.#finish('');
+    this.#options.onLine(text);
+  }
+
+  #interrupt(): void {
+    const wasReading = this.#reading !== undefined;
+    this.#typedAhead = [];
+    this.#finish('^C');
+    this.#options.onInterrupt(wasReading);
+  }
+
+  #finish(suffix: string): void {
+    this.endLine(suffix);
+    this.#reading = undefined;
+    this.#advice = noAdvice;
+    this.#editor = { ...newEditor(), kills: this.#editor.kills };
+  }
+
+  async #suspend(): Promise<void> {
+    this.endLine();
+    this.#keyboard.stop();
+    await stopProcess();
+    // The window may have been resized meanwhile, which a stopped process is not told.
+    process.kill(process.pid, 'SIGWINCH');
+    if (this.#isOn) this.#keyboard.start();
+    this.#draw();
+  }
+
+  readonly #onResize = (): void => {
+    if (this.#reading === undefined) return;
+    this.#options.screen.eraseResized();
+    this.#draw();
+  };
+
+  #draw(): void {
+    if (this.#reading === undefined || !this.#isOn) return;
+    this.#options.screen.draw(this.#layout(this.#editor, this.#advice));
+  }
+
+  #layout(editor: Editor, advice: LineAdvice): readonly Row[] {
+    const { screen, stdout } = this.#options;
+    const view = { ...advice, editor, prompt: this.#reading?.prompt ?? [] };
+    const rows = Math.max((stdout.rows || 24) - 1, 1);
+    return layoutEditor(view, { columns: screen.columns, rows, charset: 'unicode' });
+  }
 }

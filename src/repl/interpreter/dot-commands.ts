@@ -76,6 +76,10 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
 
 export const dotCommandNames: readonly string[] = Object.keys(dotCommands);
 
+export function dotCommandMeaning(name: string): string {
+  return dotCommands[name]?.meaning ?? '';
+}
+
 /** Returns the argument part of a dot command's usage, or undefined for an unknown command. */
 export function dotCommandArguments(name: string): string | undefined {
   const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
@@ -113,9 +117,10 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
   await write(
     shell.session.context.stdout,
     `${twoColumns(rows, '  ')}
-  Tab              complete commands, flags, keys and nodes
+  Tab              complete; Tab or arrows select in the menu, Esc closes it
   Up, Ctrl-R       browse history; lines starting with a space are not saved
-  Ctrl-A, Ctrl-E   move to the start or end of the line; Ctrl-W, Ctrl-U delete
+  Ctrl-A, Ctrl-E   go to the line's start or end; Ctrl-W deletes, Ctrl-_ undoes
+  Alt-Enter        add a line; Enter does so inside an open quote
   Ctrl-C           cancel the command, or discard the line
   Ctrl-L, Ctrl-D   clear the screen; exit
 

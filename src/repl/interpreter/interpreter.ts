@@ -52,8 +52,8 @@ export async function runInteractiveLine(
   }
   if (pipe === undefined) return runInSequence(session, words, signal);
   return attempt(session, async () => {
-    // A pipe needs a command on each side and must be on a single line. Multiline input is usually a pasted script,
-    // which is not shown at the prompt for review, so pipes are rejected there as in other scripts.
+    // A pipe needs a command on each side and must be on a single line. It takes the rest of the text, so /bin/sh
+    // would run the later lines of a pasted script.
     if (pipe === '' || commands.at(-1)?.length === 0 || text.includes('\n')) {
       throw new MokvError('USAGE', 'invalid pipe: expected COMMAND | PROGRAM on a single line', {
         hint: "quote it as '|' to use it in a key or value",

@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
-import { PastedText } from '../../terminal/paste.ts';
-import { joinCommands, maskedWordsOf, splitText } from '../../terminal/shell-words.ts';
-import { History } from '../editor/history.ts';
+import { joinCommands, joinLines, maskedWordsOf, splitText } from '../../terminal/shell-words.ts';
 import { checkShellSyntax } from './shell-syntax.ts';
 
 /** Returns the check that refuses the line in strict mode, when it is typed and in a script. */
@@ -52,9 +50,8 @@ it.each([
     'exists a && delete b',
     'user add >out',
   ].map((line) => [line, 'shell-syntax']),
-])('reports %s as %s, also when pasted', async (line, check) => {
-  const pasted = new PastedText();
-  const shown = pasted.expand(pasted.add(`get x\n${line}`));
+])('reports %s as %s, also as the history file joins it', async (line, check) => {
+  const shown = joinLines(`get x\n${line}`);
   for (const text of [line, shown]) expect(await verdicts(text), text).toEqual([check, check]);
 });
 
@@ -88,10 +85,8 @@ it.each([
   expect(await verdicts(line)).toEqual(['ok', 'ok']);
 });
 
-it('does not quote operators in the history', async () => {
-  const history = await History.open(undefined);
-  await history.add(`delete 'a\nb'&&get '>' > c`);
-  expect(history.entries).toEqual(['delete "a\\nb"&&get ">" > c']);
+it('does not quote operators in the history file', () => {
+  expect(joinLines(`delete 'a\nb'&&get '>' > c`)).toBe('delete "a\\nb"&&get ">" > c');
 });
 
 describe('a script', () => {

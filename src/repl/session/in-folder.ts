@@ -31,6 +31,10 @@ const kinds: Readonly<Record<string, Kind>> = {
   tree: 'tree',
 };
 
+export function isPathPlaceholder(name: string): boolean {
+  return Object.hasOwn(kinds, name);
+}
+
 /** Wraps a command so that its keys, prefixes and patterns resolve relative to the current folder. */
 export function inFolder(parsed: ParsedCommand): ParsedCommand {
   const { declaration, traits, isJson } = parsed;

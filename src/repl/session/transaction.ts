@@ -21,7 +21,7 @@ const limits = {
   timeoutMs: 5000,
 } as const;
 
-export const transactionKeywords: readonly string[] = ['multi', 'exec', 'discard'];
+const transactionKeywords: readonly string[] = ['multi', 'exec', 'discard'];
 
 /** Queues the operations between `multi` and `exec`, and applies them atomically at one revision. */
 export class Transactions {

@@ -196,11 +196,13 @@ it('recalls history entries that start with or contain the input', async () => {
   expect(typed()).toBe('get cfg/a');
 });
 
-it('completes the common prefix, lists candidates, and shows hints', async () => {
+it('completes the common prefix, selects from a menu, and shows hints', async () => {
   await at.press(':get c\t');
-  await at.shows('2:  alpha  also');
+  await at.shows('also   3 B');
   expect(typed()).toBe('get cfg/al');
-  await at.press('p\t');
+  await at.press('\t', down);
+  expect(typed()).toBe('get cfg/also ');
+  await at.press('\x07p\t');
   await expect.poll(typed).toBe('get cfg/alpha ');
   await at.press('\x15', 'set ');
   await at.shows('> set <key> [value]');

@@ -1,12 +1,14 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
-import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
+import { startRecall } from '../../terminal/editor/history-recall.ts';
+import { withCompletion } from '../../terminal/editor/menu.ts';
+import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
 import {
   screenCommandActions,
-  screenCommandHint,
-  screenCommandNames,
+  screenCommandAdvice,
+  screenCommands,
 } from '../input/screen-commands.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
@@ -33,8 +35,6 @@ export class CommandLine {
   #preview: AbortController | undefined;
   /** Callback for the user's reply. Set while the running command is prompting for input. */
   #answer: ((line: string) => void) | undefined;
-  /** History navigation state. `typed` is the input from before the user recalled the entry at `index`. */
-  #recalled: { readonly typed: string; readonly index: number; readonly text: string } | undefined;
 
   constructor(
     options: ScreenOptions,
@@ -102,56 +102,35 @@ export class CommandLine {
     this.#answer?.('');
   }
 
-  /** Shows the argument hint for the current input. */
-  async showHint(): Promise<void> {
+  /** Highlights the current input and shows its hint. */
+  async advise(): Promise<void> {
+    const { store, shell } = this.#options;
+    const text = this.#prompt()?.text;
+    if (text === undefined || this.#answer !== undefined) return;
+    const state = store.getState();
+    const advice = await shell.advise(text, screenCommands(state));
+    store.dispatch({
+      type: 'promptAdvised',
+      text,
+      ...(screenCommandAdvice(state, text) ?? advice),
+    });
+  }
+
+  /** Completes the word before the cursor, unless the user has typed on meanwhile. */
+  async complete(): Promise<void> {
     const { store, shell } = this.#options;
     const { text, cursor } = this.#prompt() ?? {};
-    if (text === undefined || cursor !== [...text].length) return;
-    const hint = screenCommandHint(store.getState(), text) ?? (await shell.hint(text));
-    store.dispatch({ type: 'promptAdvised', text, hint });
-  }
-
-  /** Completes the word before the cursor to the candidates' common prefix, and lists the candidates. */
-  async complete(): Promise<void> {
+    if (text === undefined) return;
+    const found = await shell.complete(text.slice(0, cursor), screenCommands(store.getState()));
     const prompt = this.#prompt();
-    if (prompt === undefined) return;
-    const characters = [...prompt.text];
-    const before = characters.slice(0, prompt.cursor).join('');
-    const { candidates: found, typed } = await this.#options.shell.complete(before);
-    const own = screenCommandNames(this.#options.store.getState())
-      .filter((name) => name.startsWith(before))
-      .map((name) => `${name} `);
-    const candidates = [...new Set([...found, ...own])].sort();
-    if (this.#prompt()?.text !== prompt.text) return;
-    const common = commonPrefix(candidates);
-    const head =
-      common.length > typed.length
-        ? before.slice(0, before.length - typed.length) + common
-        : before;
-    const text = head + characters.slice(prompt.cursor).join('');
-    this.#dispatchAll([
-      { type: 'promptEdited', text, cursor: [...head].length },
-      { type: 'promptAdvised', text, candidates: candidates.length > 1 ? candidates : [] },
-    ]);
+    if (prompt?.text !== text || prompt.cursor !== cursor) return;
+    this.#dispatchAll([{ type: 'promptEdited', editor: withCompletion(prompt, found) }]);
   }
 
-  /** Steps through history entries that start with the input or, for Ctrl-R, contain it. */
-  recall(which: 'older' | 'newer' | 'containing'): void {
-    const shown = this.#prompt()?.text;
-    if (shown === undefined) return;
-    const { typed, index: from } =
-      this.#recalled?.text === shown ? this.#recalled : { typed: shown, index: -1 };
-    const { entries } = this.#options.shell.history;
-    const fits = (entry: string): boolean =>
-      entry !== shown && (which === 'containing' ? entry.includes(typed) : entry.startsWith(typed));
-    const index =
-      which === 'newer'
-        ? entries.findLastIndex((entry, at) => at < from && fits(entry))
-        : entries.findIndex((entry, at) => at > from && fits(entry));
-    if (index < 0 && which !== 'newer') return;
-    const text = entries[index] ?? typed;
-    this.#recalled = { typed, index, text };
-    this.#dispatchAll([{ type: 'promptEdited', text, cursor: [...text].length }]);
+  recall(key: KeyPress): void {
+    const prompt = this.#prompt();
+    const editor = prompt && startRecall(prompt, key, this.#options.shell.history.entries);
+    if (editor !== undefined) this.#dispatchAll([{ type: 'promptEdited', editor }]);
   }
 
   #prompt(): Prompt | undefined {

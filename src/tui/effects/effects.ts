@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { race } from '../../shared/async/abort.ts';
-import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { toFileError } from '../../shared/files/file-error.ts';
+import { stopProcess } from '../../terminal/input/stop-process.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
 import { screenText } from '../screen/dashboard.tsx';
@@ -15,11 +15,6 @@ import { checkNewName } from './drafts.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
 const limits = {
-  /**
-   * How long to wait for SIGCONT after sending SIGTSTP to suspend the process. In an orphaned process group, the kernel
-   * ignores SIGTSTP, so the process keeps running and no SIGCONT arrives.
-   */
-  notStoppedMs: 300,
   lineBytesMax: 4096,
   /** Terminals and multiplexers ignore escape sequences longer than this. */
   escapeBytes: 74_000,
@@ -46,7 +41,7 @@ export function createEffects(
       if (action.type === 'effect') runEffect(parts, action.effect).catch(warn);
       else store.dispatch(action);
       if (action.type === 'promptOpened' || action.type === 'promptEdited')
-        commandLine.showHint().catch(warn);
+        commandLine.advise().catch(warn);
     }
   };
   const commandLine = new CommandLine(options, control, dispatchAll);
@@ -97,7 +92,7 @@ async function runEffect(
     case 'complete':
       return commandLine.complete();
     case 'recall':
-      return commandLine.recall(effect.which);
+      return commandLine.recall(effect.key);
   }
 }
 
@@ -111,15 +106,6 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();
   store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });
-}
-
-/** Suspends the job like Ctrl-Z, and resolves when it is resumed. */
-async function stopProcess(): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  process.once('SIGCONT', resolve);
-  process.kill(0, 'SIGTSTP');
-  await within(limits.notStoppedMs, promise);
-  process.off('SIGCONT', resolve);
 }
 
 /** Saves the screen as text and the cluster state as JSON. Returns the text file's path. */

@@ -1,4 +1,5 @@
 import type { NodeVerb } from '../../terminal/dashboard-host.ts';
+import type { KeyPress } from '../../terminal/input/key-press.ts';
 import type { UiAction } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
 import type { Prompt } from '../state/state.ts';
@@ -18,7 +19,7 @@ export type Effect =
   | { readonly type: 'runLine'; readonly line: string }
   | { readonly type: 'controlNode'; readonly verb: NodeVerb; readonly name: string | undefined }
   | { readonly type: 'stopCommand' | 'complete' }
-  | { readonly type: 'recall'; readonly which: 'older' | 'newer' | 'containing' };
+  | { readonly type: 'recall'; readonly key: KeyPress };
 
 export function effect(wanted: Effect): KeyAction {
   return { type: 'effect', effect: wanted };

@@ -1,11 +1,13 @@
+import { newEditor } from '../../terminal/editor/editor-state.ts';
+import { isCharacter, type KeyPress } from '../../terminal/input/key-press.ts';
 import { detailText, linesPerVersion } from '../screen/detail-text.ts';
 import { contentArea, detailArea, isTiny } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
 import { interruptVerb, listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog, Setup } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
-import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
+import { movementOf } from './movement-keys.ts';
 import { promptActions } from './prompt-keys.ts';
 import { scrolledAction } from './scrolling.ts';
 
@@ -100,7 +102,7 @@ function findActions(
         purpose: { type: 'find', before: detail.search?.text ?? '' },
         text: '',
       },
-      { type: 'promptEdited', text: '', cursor: 0 },
+      { type: 'promptEdited', editor: newEditor() },
     ];
   if (detail?.search === undefined || (key !== 'n' && key !== 'N')) return undefined;
   return [{ type: 'matchStepped', by: key === 'n' ? 1 : -1 }];
@@ -147,7 +149,7 @@ function interruptAction(state: DashboardState): KeyAction {
     case 'stop':
       return effect({ type: 'stopCommand' });
     case 'clear':
-      return { type: 'promptEdited', text: '', cursor: 0 };
+      return { type: 'promptEdited', editor: newEditor() };
     case 'unwatch':
       return { type: 'watchEnded' };
     case 'quit':

@@ -1,6 +1,6 @@
+import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { showNotice } from '../state/actions.ts';
 import type { KeyAction } from './key-action.ts';
-import type { KeyPress } from './key-press.ts';
 
 const limits = {
   /**

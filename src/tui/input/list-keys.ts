@@ -1,6 +1,8 @@
 import { formatEvent } from '../../shared/events/format-event.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
+import { newEditor } from '../../terminal/editor/editor-state.ts';
+import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { nameOf } from '../lists/keys.ts';
 import { listPageSize } from '../screen/layout.ts';
@@ -11,7 +13,7 @@ import { keysQuery, openChange, shownTimeline } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { devKeyActions } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
-import { type KeyPress, movementOf } from './key-press.ts';
+import { movementOf } from './movement-keys.ts';
 import {
   selectedChange,
   selectedKey,
@@ -146,7 +148,7 @@ function filterActions({ ui }: DashboardState): readonly KeyAction[] {
   return [
     { type: 'viewChosen', view },
     { type: 'promptOpened', purpose: { type: 'filter', before }, text: '' },
-    { type: 'promptEdited', text: '', cursor: 0 },
+    { type: 'promptEdited', editor: newEditor() },
   ];
 }
 

@@ -6,6 +6,7 @@ import {
   exampleDetails,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
+import type { MouseEvent } from '../../terminal/input/key-press.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import type { KeyEntry } from '../lists/keys.ts';
 import { screenText } from '../screen/dashboard.tsx';
@@ -14,7 +15,6 @@ import { selectedIdOf } from '../state/lists.ts';
 import { hasConsoleFocus, keysQuery } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
-import type { MouseEvent } from './key-press.ts';
 import { mouseActions } from './mouse-actions.ts';
 
 const small = exampleDashboard({ size: { columns: 80, rows: 24 }, writes: 'on' });

@@ -1,3 +1,4 @@
+import type { MouseEvent } from '../../terminal/input/key-press.ts';
 import { clientPaneProps } from '../screen/client-props.ts';
 import { tabAt } from '../screen/header.tsx';
 import { computeBands, contentArea, isTiny, listPageSize } from '../screen/layout.ts';
@@ -10,7 +11,6 @@ import { selectedEntry } from '../state/lists.ts';
 import { hasConsoleFocus } from '../state/selectors.ts';
 import type { DashboardState, ListView, View } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
-import type { MouseEvent } from './key-press.ts';
 import { listActions } from './list-keys.ts';
 import { scrolledAction } from './scrolling.ts';
 

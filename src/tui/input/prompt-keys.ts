@@ -1,27 +1,22 @@
 import { durationToMs } from '../../shared/text/quantity.ts';
+import { applyKey, continueCommand, insertText } from '../../terminal/editor/apply-key.ts';
+import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
+import { startsRecall } from '../../terminal/editor/history-recall.ts';
+import type { KeyPress } from '../../terminal/input/key-press.ts';
+import { pastedLines } from '../../terminal/input/paste.ts';
 import { listPageSize } from '../screen/layout.ts';
-import { type Movement, rejectInput, showNotice } from '../state/actions.ts';
+import { rejectInput, showNotice } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
 import { showsValues } from '../state/selectors.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
 import { parseTimeOrRevision, timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
-import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
+import { movementOf } from './movement-keys.ts';
 import { scrolledAction } from './scrolling.ts';
 
 const limits = { charactersMax: 16_384 } as const;
 
 const accepted: KeyAction = { type: 'promptAccepted' };
-
-const commandKeys: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
-  ['ctrl-o', { type: 'consoleToggled' }],
-  ['tab', effect({ type: 'complete' })],
-  ['up', effect({ type: 'recall', which: 'older' })],
-  ['ctrl-p', effect({ type: 'recall', which: 'older' })],
-  ['down', effect({ type: 'recall', which: 'newer' })],
-  ['ctrl-n', effect({ type: 'recall', which: 'newer' })],
-  ['ctrl-r', effect({ type: 'recall', which: 'containing' })],
-]);
 
 /** Maps a key press to actions while a prompt is open. */
 export function promptActions(
@@ -30,41 +25,43 @@ export function promptActions(
   key: KeyPress,
 ): readonly KeyAction[] {
   const { type } = prompt.purpose;
+  // Ignore a leading colon so that `:get` also works when the console already has focus.
+  if (type === 'command' && key === ':' && prompt.text === '' && !prompt.mode) return [];
+  const isNewline = type === 'value' && (key === 'ctrl-o' || key === 'alt-enter');
+  const edited = isNewline ? insertText(prompt, '\n') : applyKey(prompt, key);
+  if (edited !== undefined) return editActions(prompt, edited);
   const own = type === 'command' ? consoleActions(state, prompt, key) : undefined;
   if (own !== undefined) return own;
-  if (isCharacter(key)) return insertActions(prompt, key);
-  if (key === 'ctrl-o' && type === 'value') return insertActions(prompt, '\n');
   if (key === 'enter') return acceptActions(state, prompt);
   if (key === 'escape') return [{ type: 'dismissed' }];
-  const next = applyEditKey([...prompt.text], prompt.cursor, key);
-  if (next !== undefined) return [editAction(next.characters, next.cursor)];
-  const to = movementOf(key);
-  return to === undefined ? [] : movementActions(state, prompt, to);
+  return movementActions(state, prompt, key);
 }
 
 function movementActions(
   state: DashboardState,
   prompt: Prompt,
-  to: Movement,
+  key: KeyPress,
 ): readonly KeyAction[] {
   const { type } = prompt.purpose;
-  if (type === 'filter') return [{ type: 'selectionMoved', to, page: listPageSize(state) }];
-  if (to !== 'up' && to !== 'down') return [];
-  if (type === 'find') return [{ type: 'matchStepped', by: to === 'up' ? -1 : 1 }];
-  return type === 'value' ? [editAction([...prompt.text], cursorInNextLine(prompt, to))] : [];
+  const to = movementOf(key);
+  if (to && type === 'filter') return [{ type: 'selectionMoved', to, page: listPageSize(state) }];
+  const isStep = type === 'find' && (to === 'up' || to === 'down');
+  return isStep ? [{ type: 'matchStepped', by: to === 'up' ? -1 : 1 }] : [];
 }
 
 /** Handles console-specific keys. Returns undefined for keys common to all prompts. */
 function consoleActions(
   state: DashboardState,
-  { text }: Prompt,
-  key: string,
+  prompt: Prompt,
+  key: KeyPress,
 ): readonly KeyAction[] | undefined {
   if (key === 'pageUp' || key === 'pageDown') return [scrolledAction(state, 'console', key)];
-  // Ignore a leading colon so that `:get` also works when the console already has focus.
-  if (key === ':' && text === '') return [];
-  const action = commandKeys.get(key);
-  return action && [action];
+  if (key === 'ctrl-o') return [{ type: 'consoleToggled' }];
+  if (state.ui.console.activity === 'asking') return undefined;
+  if (key === 'tab') return [effect({ type: 'complete' })];
+  if (startsRecall(key)) return [effect({ type: 'recall', key })];
+  const continued = continueCommand(prompt, key);
+  return continued && editActions(prompt, continued);
 }
 
 /**
@@ -78,22 +75,20 @@ export function pasteActions(
   if (dialog?.type === 'confirm') return [];
   if (prompt === undefined)
     return [showNotice('info', 'paste ignored: press : or / to open a prompt first')];
-  // Terminals send pasted newlines as CR.
-  const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;
-  if (type === 'value') return insertActions(prompt, lines);
-  const inner = lines.replace(/\n+$/, '');
-  return insertActions(prompt, type === 'command' ? inner : inner.replace(/\p{Cc}+/gu, ' '));
+  // A value keeps its final newlines.
+  const lines = type === 'value' ? text.replace(/\r\n?/g, '\n') : pastedLines(text);
+  const isMultiline = type === 'value' || type === 'command';
+  return editActions(
+    prompt,
+    insertText(prompt, isMultiline ? lines : lines.replace(/\p{Cc}+/gu, ' ')),
+  );
 }
 
-function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
-  const characters = [...prompt.text];
-  const added = [...inserted];
-  if (characters.length + added.length > limits.charactersMax)
-    return [rejectInput(prompt, 'input too long')];
-  return [
-    editAction(characters.toSpliced(prompt.cursor, 0, ...added), prompt.cursor + added.length),
-  ];
+function editActions(prompt: Prompt, editor: Editor): readonly KeyAction[] {
+  const { length } = editor.text;
+  const isTooLong = length > prompt.text.length && [...editor.text].length > limits.charactersMax;
+  return [isTooLong ? rejectInput(prompt, 'input too long') : { type: 'promptEdited', editor }];
 }
 
 /**
@@ -107,7 +102,10 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'find':
       return [accepted];
     case 'command':
-      return [editAction([], 0), effect({ type: 'runLine', line: text })];
+      return [
+        { type: 'promptEdited', editor: { ...newEditor(), kills: prompt.kills } },
+        effect({ type: 'runLine', line: text }),
+      ];
     case 'since': {
       const since = parseTimeOrRevision(text.trim(), state.nowMs);
       if (since === undefined) return [rejectInput(prompt, timeOrRevisionHint)];
@@ -139,65 +137,4 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
       return [propose(expireKey(purpose.key, ttl))];
     }
   }
-}
-
-interface EditResult {
-  readonly characters: readonly string[];
-  readonly cursor: number;
-}
-
-function applyEditKey(
-  characters: readonly string[],
-  cursor: number,
-  key: string,
-): EditResult | undefined {
-  switch (key) {
-    case 'left':
-      return { characters, cursor: Math.max(cursor - 1, 0) };
-    case 'right':
-      return { characters, cursor: Math.min(cursor + 1, characters.length) };
-    case 'home':
-    case 'ctrl-a':
-      return { characters, cursor: 0 };
-    case 'end':
-    case 'ctrl-e':
-      return { characters, cursor: characters.length };
-    case 'delete':
-    case 'ctrl-d':
-      return { characters: characters.toSpliced(cursor, 1), cursor };
-    case 'backspace':
-      if (cursor === 0) return undefined;
-      return { characters: characters.toSpliced(cursor - 1, 1), cursor: cursor - 1 };
-    case 'ctrl-u':
-      return { characters: characters.slice(cursor), cursor: 0 };
-    case 'ctrl-k':
-      return { characters: characters.slice(0, cursor), cursor };
-    case 'ctrl-w': {
-      const kept = [
-        ...characters
-          .slice(0, cursor)
-          .join('')
-          .replace(/\S*\s*$/, ''),
-      ];
-      return { characters: [...kept, ...characters.slice(cursor)], cursor: kept.length };
-    }
-    default:
-      return undefined;
-  }
-}
-
-/** Returns the cursor position one line up or down, in the same column or at the end of a shorter line. */
-function cursorInNextLine({ text, cursor }: Prompt, to: 'up' | 'down'): number {
-  const characters = [...text];
-  const starts = [0, ...characters.flatMap((one, at) => (one === '\n' ? at + 1 : []))];
-  const line = starts.findLastIndex((start) => start <= cursor);
-  const next = line + (to === 'up' ? -1 : 1);
-  const start = starts[next];
-  if (start === undefined) return cursor;
-  const end = (starts[next + 1] ?? characters.length + 1) - 1;
-  return Math.min(start + cursor - (starts[line] ?? 0), end);
-}
-
-function editAction(characters: readonly string[], cursor: number): KeyAction {
-  return { type: 'promptEdited', text: characters.join(''), cursor };
 }

@@ -1,3 +1,4 @@
+import type { LineAdvice, OwnCommand } from '../../terminal/command-shell.ts';
 import { type NodeVerb, nodeVerbs } from '../../terminal/dashboard-host.ts';
 import { resolvePath } from '../../terminal/key-path.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
@@ -13,9 +14,17 @@ const devShortcuts = new Map<string, { readonly verb: NodeVerb; readonly hint: s
   ['U', { verb: 'start', hint: '  press Enter to start the stopped nodes' }],
 ]);
 
+const quitWords = ['q', 'q!', 'quit', 'exit', '.quit', '.exit'];
+
 /** Commands that exist only in the dashboard or behave differently than in the REPL. */
-export function screenCommandNames({ setup }: DashboardState): readonly string[] {
-  return [...views, 'clear', 'quit', ...(setup.host === 'dev' ? nodeVerbs : [])];
+export function screenCommands({ setup }: DashboardState): readonly OwnCommand[] {
+  const verbs = setup.host === 'dev' ? nodeVerbs : [];
+  return [
+    ...views.map((word) => ({ word, description: `Show the ${word} view` })),
+    ...verbs.map((word) => ({ word, description: 'Control a node of this development cluster' })),
+    { word: 'clear', description: 'Clear the console' },
+    { word: 'quit', description: 'Quit the dashboard' },
+  ];
 }
 
 /**
@@ -49,15 +58,19 @@ export function screenCommandActions(
   return undefined;
 }
 
-/** Returns the argument hint for a dashboard command, or undefined to use the REPL's hint. */
-export function screenCommandHint({ setup }: DashboardState, line: string): string | undefined {
-  if (setup.host === 'dev' && devShortcuts.has(line)) return devShortcuts.get(line)?.hint;
-  return line === 'changes ' ? `[since, ${timeOrRevisionHint}] [prefix]` : undefined;
+/** Returns the hint for a dashboard command, or undefined to use the REPL's advice. */
+export function screenCommandAdvice(
+  { setup }: DashboardState,
+  line: string,
+): LineAdvice | undefined {
+  const shortcut = setup.host === 'dev' ? devShortcuts.get(line)?.hint : undefined;
+  const hint = line === 'changes ' ? `[since, ${timeOrRevisionHint}] [prefix]` : shortcut;
+  if (hint === undefined && !quitWords.includes(line)) return undefined;
+  return { marks: [{ start: 0, end: line.length, tone: 'strong' }], hint: hint ?? '' };
 }
 
 function wordActions(name: string): readonly KeyAction[] | undefined {
-  if (['q', 'q!', 'quit', 'exit', '.quit', '.exit'].includes(name))
-    return [effect({ type: 'quit' })];
+  if (quitWords.includes(name)) return [effect({ type: 'quit' })];
   if (name === 'clear' || name === '.clear') return [{ type: 'consoleCleared' }];
   const view = views.find((one) => one === name);
   return view === undefined

@@ -1,8 +1,8 @@
+import { isCharacter, type KeyPress } from '../../terminal/input/key-press.ts';
 import type { UiAction } from '../state/actions.ts';
 import type { DashboardState } from '../state/state.ts';
 import { keyActions } from './key-actions.ts';
-import { isCharacter, type KeyPress } from './key-press.ts';
-import { screenCommandNames } from './screen-commands.ts';
+import { screenCommands } from './screen-commands.ts';
 
 const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
@@ -69,7 +69,9 @@ export class TypedWords {
       ui.dialog?.type === 'confirm' && setup.isProduction && setup.clusterName.startsWith(key);
     const command = this.#words.find(({ text }) =>
       key === ' ' || key === 'enter'
-        ? [...this.#commands, ...screenCommandNames(state)].includes(text.toLowerCase())
+        ? [...this.#commands, ...screenCommands(state).map(({ word }) => word)].includes(
+            text.toLowerCase(),
+          )
         : commandPrefixes.has(text + key) && !isName,
     );
     const letters = (this.#words.at(-1)?.text.length ?? 0) + 1;

@@ -4,13 +4,11 @@ import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
 import { printableInput, widthOf } from '../../terminal/terminal-text.ts';
 import { consolePrompt, consoleTop } from '../state/reduce-console.ts';
 import type { ConsoleState, Prompt } from '../state/state.ts';
-import { InputLine } from './input-line.tsx';
+import { consoleInput, placeholder } from './console-input.ts';
 import { type Area, contentArea } from './layout.ts';
 import { Pane } from './pane.tsx';
-import { Row } from './row.tsx';
+import { Row, Rows } from './row.tsx';
 import { ThemeContext } from './theme.ts';
-
-const placeholder = 'get, set, delete, list, help';
 
 interface ConsoleProps {
   readonly area: Area;
@@ -23,14 +21,19 @@ interface ConsoleProps {
 /** The console pane: previous commands, their output, and the prompt. */
 export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNode {
   const { width, height } = contentArea(area);
-  const from = consoleTop(console, height - 1);
-  const shown = console.rows.slice(from, from + height - 1);
+  const { charset } = use(ThemeContext);
+  const input = prompt
+    ? consoleInput(console, prompt, { columns: width, rows: height, charset })
+    : [];
+  const free = height - Math.max(input.length, 1);
+  const from = consoleTop(console, free);
+  const shown = console.rows.slice(from, from + free);
   const below = console.rows.length - from - shown.length;
   const isAsking = console.activity === 'asking';
   const label = consolePrompt(console.folder);
   const remarks = [
     console.activity === 'running' && 'running',
-    below > 0 && height > 1 && `${below} more below`,
+    below > 0 && free > 0 && `${below} more below`,
   ];
   return (
     <Pane area={area} title="Console" remarks={remarks} foot={foot} hasFocus={prompt !== undefined}>
@@ -42,12 +45,7 @@ export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNod
         ),
       )}
       {prompt ? (
-        <InputLine
-          label={isAsking ? 'answer: ' : label}
-          prompt={prompt}
-          placeholder={isAsking ? '' : placeholder}
-          width={width}
-        />
+        <Rows lines={input} width={width} />
       ) : (
         <Row
           line={plain(

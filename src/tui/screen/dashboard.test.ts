@@ -9,6 +9,7 @@ import {
   exampleNowMs,
   keysUpdate,
 } from '../../../test/support/tui/example-dashboard.ts';
+import { newEditor } from '../../terminal/editor/editor-state.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import type { UiAction } from '../state/actions.ts';
@@ -98,7 +99,7 @@ describe('a frame', () => {
       ],
       [
         { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
-        { type: 'promptEdited', text: 'cfg', cursor: 1 },
+        { type: 'promptEdited', editor: newEditor('cfg') },
       ],
       [{ type: 'noticed', notice: { severity: 'warning', text: 'something failed' } }],
     ];

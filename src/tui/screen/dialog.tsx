@@ -109,7 +109,7 @@ function ConfirmDialog(
           {sentence(`Production: type the cluster name, ${clusterName}`, 'bad')}
           <InputLine
             label="> "
-            prompt={{ text: typed, cursor: [...typed].length, hint: '' }}
+            prompt={{ text: typed, cursor: typed.length, hint: '' }}
             width={width}
           />
         </Box>

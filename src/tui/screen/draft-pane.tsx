@@ -1,5 +1,6 @@
 import { type ReactNode, use } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
+import { graphemeAt } from '../../terminal/terminal-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Prompt } from '../state/state.ts';
 import { type Area, clampScroll, contentArea, scrollTo } from './layout.ts';
@@ -41,14 +42,14 @@ export function DraftPane({ area, name, notes, prompt, hasFocus }: DraftPaneProp
 function linesWithCursor({ text, cursor }: DraftPaneProps['prompt']): readonly Line[] {
   let left = cursor;
   return text.split('\n').map((line) => {
-    const characters = [...line];
     const at = left;
-    left -= characters.length + 1;
-    if (at < 0 || at > characters.length) return plain(line);
+    left -= line.length + 1;
+    if (at < 0 || at > line.length) return plain(line);
+    const next = graphemeAt(line, at)?.end ?? at;
     return [
-      ...plain(characters.slice(0, at).join('')),
-      ...plain(characters[at] ?? ' ', 'current'),
-      ...plain(characters.slice(at + 1).join('')),
+      ...plain(line.slice(0, at)),
+      ...plain(line.slice(at, next) || ' ', 'current'),
+      ...plain(line.slice(next)),
     ];
   });
 }

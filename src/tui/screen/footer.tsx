@@ -29,7 +29,7 @@ export function footerProps(state: DashboardState): FooterProps {
   };
 }
 
-/** The bottom line. Shows the active prompt, completion candidates, a notice, or the most useful shortcuts. */
+/** The bottom line. Shows the active prompt, a notice, or the most useful shortcuts. */
 export function Footer({
   view,
   prompt,
@@ -47,16 +47,6 @@ export function Footer({
         label={` ${label}`}
         prompt={{ ...prompt, hint }}
         placeholder={placeholder}
-        width={width}
-      />
-    );
-  }
-  if (prompt?.candidates.length) {
-    // Strip the folder prefix that all candidates share.
-    const names = prompt.candidates.map((word) => word.trim().replace(/^.*\/(?=.)/, ''));
-    return (
-      <Row
-        line={[...plain(` ${names.length}:  `, 'dim'), ...plain(names.join('  '), 'name')]}
         width={width}
       />
     );
@@ -140,6 +130,10 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
     ];
   const verb = interruptVerb(state);
   const interrupt = `Ctrl-C ${verb}`;
+  if (prompt?.mode?.type === 'menu')
+    return [['Tab/arrows select', 'Enter accept', 'Esc close'], [interrupt]];
+  if (prompt?.mode?.type === 'search')
+    return [['Ctrl-R older', 'Enter run', 'Esc cancel'], [interrupt]];
   if (prompt !== undefined) {
     const size = console.isLarge ? 'Ctrl-O smaller' : 'Ctrl-O larger';
     return [['Esc panes', 'Tab complete', 'PgUp/PgDn scroll', size, 'Up history'], [interrupt]];

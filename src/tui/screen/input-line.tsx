@@ -1,6 +1,12 @@
 import { Text } from 'ink';
 import { type ReactNode, use } from 'react';
-import { clip, graphemesOf, printableInput, widthOf } from '../../terminal/terminal-text.ts';
+import {
+  clip,
+  graphemeAt,
+  graphemesOf,
+  printableInput,
+  widthOf,
+} from '../../terminal/terminal-text.ts';
 import type { Prompt } from '../state/state.ts';
 import { ThemeContext, useCoverable, useStyle } from './theme.ts';
 
@@ -25,19 +31,16 @@ export function InputLine({
   const shown = (some: string, cells: number): string =>
     coverable(clip(printableInput(some, charset), cells, charset));
   const name = shown(label, Math.floor(width / 2));
-  const characters = [...text];
+  const next = graphemeAt(text, cursor)?.end ?? cursor;
   const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
-  const under = printableInput(characters[cursor] ?? advice.shift() ?? ' ', charset);
+  const under = printableInput(text.slice(cursor, next) || (advice.shift() ?? ' '), charset);
   const available = width - widthOf(name + under);
-  const typed = characters.slice(Math.max(cursor - width, 0), cursor).join('');
+  const typed = [...text.slice(0, cursor)].slice(-width).join('');
   const kept = graphemesOf(typed).map((one) => printableInput(one, charset));
   while (kept.length > 0 && widthOf(kept.join('')) > (isRejected ? available / 2 : available))
     kept.shift();
   const before = coverable(kept.join(''));
-  const after = shown(
-    characters.slice(cursor + 1, cursor + width).join(''),
-    available - widthOf(before),
-  );
+  const after = shown([...text.slice(next)].slice(0, width).join(''), available - widthOf(before));
   return (
     <Text wrap="truncate">
       <Text {...styleOf('focus')}>{name}</Text>

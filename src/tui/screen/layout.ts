@@ -2,6 +2,7 @@ import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { isLargeScreen } from '../state/subscriptions.ts';
+import { consoleInput } from './console-input.ts';
 import { findingBlocks } from './findings-text.ts';
 
 /** A size in terminal cells. */
@@ -76,15 +77,19 @@ function findingsHeight(state: DashboardState, available: number): number {
 
 /**
  * Returns the console's height. It grows with its content up to about 40% of the available rows, or more if it has
- * focus and the last command's output is long.
+ * focus and the last command's output or the input is long.
  */
 function consoleHeight(state: DashboardState, available: number): number {
   const { rows } = state.ui.console;
   const fitting = (lines: number, share: number): number =>
     Math.min(lines + 3, Math.round(available * share));
   const usual = fitting(Math.max(rows.length, 2), 0.41);
-  if (hasConsoleFocus(state))
-    return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
+  const { prompt, size } = state.ui;
+  if (prompt && hasConsoleFocus(state)) {
+    const viewport = { columns: size.columns - 4, rows: available, charset: state.setup.charset };
+    const input = consoleInput(state.ui.console, prompt, viewport).length;
+    return Math.max(usual, fitting(Math.max(rows.length - lastCommand(rows), input - 1), 0.62));
+  }
   // An empty console also shrinks to make space for the findings.
   const isSpare = rows.length === 0 && findingBlocks(state, state.ui.size.columns).length > 0;
   return needsSpace(state) || isSpare ? 3 : usual;

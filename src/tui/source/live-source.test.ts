@@ -3,6 +3,7 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
+import { newEditor } from '../../terminal/editor/editor-state.ts';
 import { nameOf } from '../lists/keys.ts';
 import { selectedEntry, shownPage } from '../state/lists.ts';
 import { type DashboardState, initialState } from '../state/state.ts';
@@ -287,7 +288,7 @@ describe('the keys', () => {
     store.dispatch({ type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' });
     start();
     const search = async (text: string) => {
-      store.dispatch({ type: 'promptEdited', text, cursor: 0 });
+      store.dispatch({ type: 'promptEdited', editor: newEditor(text) });
       return (await shows(text, shownPage)).entries.map(nameOf);
     };
     expect(await search('cfg')).toEqual(['cfg/a', 'z/App[CFG]1']);

@@ -1,3 +1,5 @@
+import type { Mark } from '../../terminal/command-shell.ts';
+import type { Editor } from '../../terminal/editor/editor-state.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Change } from './changes.ts';
 import type { Failure, LoadBucket, Part, Parts } from './model.ts';
@@ -114,14 +116,14 @@ export type UiAction =
   | { readonly type: 'answerChosen'; readonly choice: Confirmation['choice'] }
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
-  | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
-  /** Sets the prompt's hint or completion candidates. Ignored if the input no longer equals `text`. */
+  | { readonly type: 'promptEdited'; readonly editor: Editor }
+  /** Sets the prompt's hint and highlighting. Ignored if the input no longer equals `text`. */
   | {
       readonly type: 'promptAdvised';
       readonly text: string;
-      readonly hint?: string;
+      readonly hint: string;
       readonly isRejected?: boolean;
-      readonly candidates?: readonly string[];
+      readonly marks?: readonly Mark[];
     }
   /** Closes the prompt, keeping any filter applied. */
   | { readonly type: 'promptAccepted' }

@@ -1,3 +1,4 @@
+import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
 import type { Reducers } from './actions.ts';
 import { type DashboardState, type Prompt, type Purpose, withList, withUi } from './state.ts';
 
@@ -6,14 +7,13 @@ export const promptReducers = {
   promptOpened: (state, action) => openPrompt(state, action.purpose, action.text),
   promptEdited: (state, action) => {
     const { prompt } = state.ui;
-    return prompt === undefined ? state : editPrompt(state, prompt, action);
+    return prompt === undefined ? state : editPrompt(state, prompt, action.editor);
   },
   promptAdvised: (state, action) => {
     const { prompt } = state.ui;
     if (prompt?.text !== action.text) return state;
-    const { hint, isRejected = false, candidates = prompt.candidates } = action;
-    const advice = hint === undefined ? {} : { hint, isRejected };
-    return withUi(state, { prompt: { ...prompt, ...advice, candidates } });
+    const { hint, isRejected = false, marks = prompt.marks } = action;
+    return withUi(state, { prompt: { ...prompt, hint, isRejected, marks } });
   },
   promptAccepted: (state) => withUi(state, { prompt: undefined }),
   promptClaimed: (state, action) => {
@@ -51,16 +51,20 @@ export function withSearch(state: DashboardState, text: string): DashboardState 
 }
 
 function openPrompt(state: DashboardState, purpose: Purpose, text: string): DashboardState {
-  const prompt = { purpose, text, cursor: [...text].length, hint: '', candidates: [] };
+  const prompt = { ...newEditor(text), purpose, hint: '', marks: [] };
   return withUi(state, { prompt, notice: undefined });
 }
 
+/** The old highlighting stays until the new one arrives, so that it does not flicker. */
 function editPrompt(
   state: DashboardState,
-  { purpose }: Prompt,
-  { text, cursor }: { readonly text: string; readonly cursor: number },
+  { purpose, marks }: Prompt,
+  editor: Editor,
 ): DashboardState {
-  const typed = withUi(state, { prompt: { purpose, text, cursor, hint: '', candidates: [] } });
+  const { text } = editor;
+  const typed = withUi(state, {
+    prompt: { ...editor, purpose, marks, hint: '', isRejected: false },
+  });
   if (purpose.type === 'find') return withSearch(typed, text);
   return purpose.type === 'filter' ? withFilter(typed, text) : typed;
 }

@@ -1,4 +1,6 @@
+import type { LineAdvice } from '../../terminal/command-shell.ts';
 import type { DashboardHost } from '../../terminal/dashboard-host.ts';
+import type { Editor } from '../../terminal/editor/editor-state.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
@@ -181,16 +183,10 @@ export interface Confirmation {
 }
 
 /** The state of a text input. */
-export interface Prompt {
+export interface Prompt extends Editor, LineAdvice {
   readonly purpose: Purpose;
-  readonly text: string;
-  /** Position in characters (code points) from the start. */
-  readonly cursor: number;
-  /** Shown after the text: an argument hint or a validation error. */
-  readonly hint: string;
+  /** Whether the hint is a validation error. */
   readonly isRejected?: boolean;
-  /** Tab completion candidates, if there is more than one. */
-  readonly candidates: readonly string[];
 }
 
 export type Purpose =

@@ -5,6 +5,7 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
+import { newEditor } from '../../terminal/editor/editor-state.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
 import type { KeysPage } from '../lists/keys.ts';
 import type { Action } from './actions.ts';
@@ -151,7 +152,7 @@ describe('rows', () => {
     const typed = played(
       state,
       { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
-      { type: 'promptEdited', text: 'gossip:sus', cursor: 10 },
+      { type: 'promptEdited', editor: newEditor('gossip:sus') },
     );
     expect(buildList(typed, 'nodes').ids).toEqual(['n3']);
     expect(buildList(played(typed, { type: 'dismissed' }), 'nodes').ids.length).toBe(4);

@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { commonPrefix } from '../../../src/shared/text/common-prefix.ts';
 import { plain } from '../../../src/terminal/styled-text.ts';
 import type { ScreenOptions } from '../../../src/tui/effects/screen-options.ts';
 import { runScreen } from '../../../src/tui/run-screen.tsx';
@@ -107,12 +108,16 @@ export function exampleShell(asked: string[]): ScreenOptions['shell'] {
     },
     complete: async (line) => {
       const typed = line.split(' ').at(-1) ?? '';
-      return {
-        typed,
-        candidates: ['cfg/alpha ', 'cfg/also '].filter((word) => word.startsWith(typed)),
-      };
+      const words = ['cfg/alpha ', 'cfg/also '].filter((word) => word.startsWith(typed));
+      const candidates = words.map((text) => ({
+        text,
+        label: text.slice(4).trim(),
+        tone: 'normal' as const,
+        description: '3 B',
+      }));
+      return { typed, candidates, common: commonPrefix(words) || typed, isCutOff: false };
     },
-    hint: async (line) => (line === 'set ' ? '<key> [value]' : ''),
+    advise: async (line) => ({ marks: [], hint: line === 'set ' ? '<key> [value]' : '' }),
     isInTransaction: () => asked.includes('run multi'),
     folder: () => (asked.includes('run cd cfg') ? 'cfg/' : ''),
     close: async () => undefined,

@@ -64,12 +64,12 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   it('runs single-line and multiline commands, and exits on Ctrl-D', async () => {
     const at = await shell();
     await at.type('get a; set -q k "two\r');
-    await at.showsAtEnd('\n... ');
+    await at.showsAtEnd('\n ...   (no closing ")');
     await at.type('lines"; get k; get none\r');
     const screen = await at.showsAtEnd('not found\nn1*> ');
     expect(screen).toBe(
       [
-        ...['n1*> get a; set -q k "two', '... lines"; get k; get none', '1', 'two', 'lines'],
+        ...['n1*> get a; set -q k "two', ' ... lines"; get k; get none', '1', 'two', 'lines'],
         ...['mokv: key "none" not found', 'n1*>'],
       ].join('\n'),
     );
@@ -112,10 +112,34 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     expect(await completed('get lon')).toBe('get lon');
   });
 
+  it('selects from a menu that describes each choice', async () => {
+    const at = await shell();
+    await at.type('get \t');
+    await at.shows(/\n {2}a +1 B\n.* {2}long\/ +1 key/s);
+    await at.keys('Down', 'Enter');
+    await at.showsAtEnd('n1*> get a');
+    await at.keys('Enter');
+    await at.showsAtEnd('n1*> get a\n1\nn1*> ');
+  });
+
+  it('suspends on Ctrl-Z, and resumes with the typed line', async () => {
+    const env = { HOME: home, MOKV_ENDPOINTS: node.endpoint, PS1: 'sh> ' };
+    terminal = await Terminal.start('bash --norc', { columns: 80, rows: 24, env });
+    await terminal.type(`${process.execPath} ${binary} repl\r`);
+    await terminal.showsAtEnd('n1*> ');
+    await terminal.type('get ');
+    await terminal.keys('C-z');
+    await terminal.shows(/Stopped.*\nsh>$/s);
+    await terminal.type('fg\r');
+    await terminal.showsAtEnd('n1*> get [keys...]');
+    await terminal.type('a\r');
+    await terminal.showsAtEnd('n1*> get a\n1\nn1*> ');
+  });
+
   it('saves history to a private file and searches it with Ctrl-R', async () => {
     const first = await shell();
     await first.type('get "a\r');
-    await first.showsAtEnd('... ');
+    await first.shows(' ... ');
     await first.type('"\r');
     await first.showsAtEnd('n1*> ');
     await first.type(' get a\r');
@@ -129,7 +153,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     const second = await shell();
     await second.keys('C-r');
     await second.type('get');
-    await second.showsAtEnd('n1*> get "a\\n"\nbck-i-search: get_');
+    await second.showsAtEnd('n1*> get "a\\n"\nsearch history: get');
     await second.keys('Enter');
     await second.showsAtEnd('not found\nn1*> ');
   });
@@ -192,6 +216,10 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.type('ye');
     await at.keys('C-c');
     await at.showsAtEnd('[y/N] ye^C\nn1*> ');
+    await at.type('member remove n1\r\x04get a\r');
+    await at.showsAtEnd('nothing was changed\nn1*> get a\n1\nn1*> ');
+    await at.type('member remove n1\rno\rget long/key\r');
+    await at.showsAtEnd('nothing was changed\nn1*> get long/key\n1\nn1*> ');
   });
 
   it.each(['Enter', 'C-c'])('excludes time spent at a prompt that ends with %s', async (key) => {
@@ -216,11 +244,11 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
   it('does not run pasted text until Enter', async () => {
     const at = await shell();
     await at.paste('set p 1\nget p\n');
-    await at.showsAtEnd('n1*> set p 1; get p');
+    await at.showsAtEnd('n1*> set p 1\n ... get p');
     await at.keys('C-c');
     const lines = Array.from({ length: 1000 }, (_, index) => `get paste-${index}`);
     await at.paste(`set p 2\n${lines.join('\n')}\n`);
-    await at.showsAtEnd('n1*> [paste 1: 1001 lines]');
+    await at.showsAtEnd(' ... get paste-999');
     expect(await node.run(['get', 'p'])).toMatchObject({ code: 3 });
     await at.keys('Enter');
     await at.showsAtEnd('not found\nn1*> ');

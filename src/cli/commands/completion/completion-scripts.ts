@@ -1,3 +1,5 @@
+export const cutOffNote = 'more names than are listed';
+
 const bash = `# bash completion for mokv. Candidates come from 'mokv __complete'.
 _mokv() {
   local line=\${COMP_LINE:0:COMP_POINT} cur='' kept='' then='' word rest
@@ -15,6 +17,8 @@ _mokv() {
   done
   COMPREPLY=()
   while IFS=$'\\t' read -r word rest; do
+    # bash shows no descriptions. Completion types 37 and 42 would insert the note instead of listing it.
+    [[ $rest == '${cutOffNote}' && $COMP_TYPE != 37 && $COMP_TYPE != 42 ]] && word+=" ($rest)"
     if [[ -z $then ]]; then then=$word; else COMPREPLY+=("\${word#"$kept"}"); fi
   done < <(mokv __complete -- "\${words[@]:1}" 2>/dev/null)
   case $then in

@@ -2,7 +2,7 @@ import { argument } from '../../framework/arguments/flags.ts';
 import { type CommandContext, defineCommand } from '../../framework/command-context.ts';
 import { completeWords } from '../../framework/completion/complete-words.ts';
 import { write } from '../../framework/output/output.ts';
-import { completionScripts } from './completion-scripts.ts';
+import { completionScripts, cutOffNote } from './completion-scripts.ts';
 
 export const command = defineCommand({
   sentence: 'Print a shell completion script for commands, flags, nodes, contexts and keys.',
@@ -33,8 +33,11 @@ export const completeCommand = defineCommand({
   formats: [],
   connection: 'none',
   action: async (context: CommandContext, words: string[]) => {
-    const { candidates, next } = await completeWords(context, words);
-    const lines = candidates.map(({ word, description }) =>
+    const { candidates, next, cutOffPrefix } = await completeWords(context, words);
+    // Shells insert what all candidates share, so one more candidate stands for the names that were left out.
+    const rest =
+      cutOffPrefix === undefined ? [] : [{ word: cutOffPrefix, description: cutOffNote }];
+    const lines = [...candidates, ...rest].map(({ word, description }) =>
       description === '' ? word : `${word}\t${description}`,
     );
     await write(context.stdout, [`:${next}`, ...lines].map((line) => `${line}\n`).join(''));

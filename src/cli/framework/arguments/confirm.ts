@@ -63,7 +63,11 @@ async function ask(context: CommandContext, prompt: string): Promise<string> {
   try {
     const answered = new Promise<string>((resolve) => {
       lines.once('close', () => resolve(''));
-      lines.question(prompt, resolve);
+      lines.question(prompt, (line) => {
+        resolve(line);
+        // Stop at once, or the stream would ask the REPL for another line.
+        lines.close();
+      });
     });
     const answer = await race(signal, answered);
     if (answer === undefined) throw new MokvError('CANCELLED', 'interrupted');

@@ -6,7 +6,12 @@ import { type CommandContext, findCommand, visibleCommands } from '../command-co
 import { loadProgram } from '../commander-tree.ts';
 import { defaultSubcommandOf } from '../declare.ts';
 import { topics } from '../help/topics.ts';
-import { type Candidate, type Completion, completeValue } from './completion-values.ts';
+import {
+  type Candidate,
+  type Completion,
+  commandCandidates,
+  completeValue,
+} from './completion-values.ts';
 
 /** Completes the last word of a command line, which may be empty. `words` start after `mokv`. */
 export async function completeWords(
@@ -17,9 +22,8 @@ export async function completeWords(
   const position = await positionAfter(context, words.slice(0, -1));
   const implied = current.startsWith('-') ? defaultSubcommandOf(position.command) : undefined;
   const command = implied ?? position.command;
-  const { candidates, next } = await candidatesAt(context, { ...position, command }, current);
-  const matching = candidates.filter(({ word }) => word.startsWith(current));
-  return { candidates: matching, next };
+  const found = await candidatesAt(context, { ...position, command }, current);
+  return { ...found, candidates: found.candidates.filter(({ word }) => word.startsWith(current)) };
 }
 
 /** The parser state after the words that precede the cursor. */
@@ -61,7 +65,7 @@ export async function positionAfter(
 }
 
 /** Returns the deepest subcommand that the words name, and the words after its name. */
-async function findSubcommand(
+export async function findSubcommand(
   context: CommandContext,
   command: Command,
   words: readonly string[],
@@ -76,7 +80,7 @@ async function findSubcommand(
 }
 
 /** Creates a command with the output and connection flags, and with all commands as subcommands. */
-function rootCommand(context: CommandContext): Command {
+export function rootCommand(context: CommandContext): Command {
   const root = new Command('mokv').helpCommand(false);
   for (const option of sharedFlags()) if (option.helpGroupHeading) root.addOption(option);
   for (const { name, summary } of visibleCommands(context)) root.command(name).summary(summary);
@@ -108,7 +112,7 @@ async function candidatesAt(
       ...completionTargetOf(option),
       current: value,
     });
-    return { ...found, candidates: found.candidates.map((one) => withFlag(one, flag)) };
+    return withLead(`${flag}=`, found);
   }
   if (isGroup(command)) return { candidates: childrenOf(command), next: 'done' };
   const registered = command.registeredArguments;
@@ -130,8 +134,13 @@ function completionTargetOf(option: Option): {
   return { name: name === 'name' ? '' : name, choices: option.argChoices ?? [] };
 }
 
-function withFlag({ word, description }: Candidate, flag: string): Candidate {
-  return { word: `${flag}=${word}`, description };
+/** Prepends the part of the word that was not completed, such as `--prefix=`. */
+export function withLead(lead: string, { candidates, next, cutOffPrefix }: Completion): Completion {
+  return {
+    candidates: candidates.map((one) => ({ ...one, word: lead + one.word })),
+    next,
+    ...(cutOffPrefix !== undefined && { cutOffPrefix: lead + cutOffPrefix }),
+  };
 }
 
 function completeFlags(command: Command, given: Readonly<Record<string, string>>): Completion {
@@ -149,7 +158,7 @@ function childrenOf(command: Command): Candidate[] {
 
 function helpCandidates(context: CommandContext): Candidate[] {
   return [
-    ...visibleCommands(context).map(({ name, summary }) => ({ word: name, description: summary })),
+    ...commandCandidates(context),
     ...Object.entries(topics).map(([word, description]) => ({ word, description })),
   ];
 }

@@ -1,7 +1,10 @@
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { readContexts } from '../../../client/contexts/context-file.ts';
 import { underPrefix } from '../../../client/keys/key-range.ts';
+import type { RangeEntry } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { commonPrefix } from '../../../shared/text/common-prefix.ts';
+import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { isPlainWord } from '../../../shared/text/shell-word.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { pathTo, splitPath } from '../../../terminal/key-path.ts';
@@ -36,6 +39,11 @@ export interface Completion {
   readonly candidates: readonly Candidate[];
   /** `nospace`: add no space after the word, which may continue. `files`: the shell completes file names. */
   readonly next: 'done' | 'nospace' | 'files';
+  /**
+   * Set only if matching names were left out: a prefix of all of them, listed or not. The candidates then must not
+   * decide what Tab inserts.
+   */
+  readonly cutOffPrefix?: string;
 }
 
 /**
@@ -56,22 +64,20 @@ export async function completeValue(
     case 'prefix':
       return keysUnder(context, given, current);
     case 'folder': {
-      const { candidates, next } = await keysUnder(context, given, current);
-      return { candidates: candidates.filter(({ word }) => word.endsWith('/')), next };
+      const all = await keysUnder(context, given, current);
+      return { ...all, candidates: all.candidates.filter(({ word }) => word.endsWith('/')) };
     }
     case 'name':
     case 'node':
-      return toCompletion(await queryCluster(context, given, nodeNames));
+      return queryCluster(context, given, nodeNames);
     case 'user':
     case 'role':
     case 'token-id':
-      return toCompletion(
-        await queryCluster(context, given, (client, call) => accessNames(client, call, name)),
-      );
+      return queryCluster(context, given, (client, call) => accessNames(client, call, name));
     case 'context':
       return toCompletion(await contextNames(context));
     case 'command':
-      return toCompletion(visibleCommands(context).map((entry) => entry.name));
+      return { candidates: commandCandidates(context), next: 'done' };
     case 'file':
     case 'files':
     case 'path':
@@ -83,7 +89,14 @@ export async function completeValue(
   }
 }
 
-function toCompletion(words: readonly string[]): Completion {
+export function commandCandidates(context: CommandContext): Candidate[] {
+  return visibleCommands(context).map(({ name, summary }) => ({
+    word: name,
+    description: summary,
+  }));
+}
+
+export function toCompletion(words: readonly string[]): Completion {
   return { candidates: words.map((word) => ({ word, description: '' })), next: 'done' };
 }
 
@@ -93,42 +106,38 @@ async function keysUnder(
   typed: string,
 ): Promise<Completion> {
   if (context.environment.completeKeys === 'off') return toCompletion([]);
-  const keys = await queryCluster(context, given, (client, call) =>
+  return queryCluster(context, given, (client, call) =>
     context.folder === undefined
       ? completeKeys(client, typed, call)
       : completePaths(client, context.folder.prefix, typed, call),
   );
-  return {
-    ...toCompletion(keys),
-    next: keys.some((key) => key.endsWith('/')) ? 'nospace' : 'done',
-  };
 }
 
-async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<string[]> {
+async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<Completion> {
   const { servers } = await cluster.status(call);
-  return servers.map(({ id }) => id ?? '').filter(isPlainWord);
+  return toCompletion(servers.map(({ id }) => id ?? '').filter(isPlainWord));
 }
 
 async function accessNames(
   { access }: KvClient,
   call: CallLimits,
   kind: string,
-): Promise<string[]> {
+): Promise<Completion> {
   const { subjects } = await access.listSubjects(call);
-  return subjects
+  const names = subjects
     .filter(({ isRole }) => isRole === (kind === 'role'))
     .flatMap(({ name, tokens }) =>
       kind === 'token-id' ? (tokens ?? []).map(({ id }) => id ?? '') : (name ?? ''),
-    )
-    .filter(isPlainWord);
+    );
+  return toCompletion(names.filter(isPlainWord));
 }
 
 /** Fetches candidates from the cluster. Ignores errors, which would garble the line that the user is typing. */
 async function queryCluster(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
-  query: (client: KvClient, call: CallLimits) => Promise<string[]>,
-): Promise<string[]> {
+  query: (client: KvClient, call: CallLimits) => Promise<Completion>,
+): Promise<Completion> {
   const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInReplMs;
   try {
     // Compute the deadline only after the client library has loaded, because loading it can take longer than the
@@ -137,7 +146,7 @@ async function queryCluster(
       query(client, { deadline: Date.now() + timeout, signal }),
     );
   } catch {
-    return [];
+    return toCompletion([]);
   }
 }
 
@@ -157,9 +166,9 @@ export async function completeKeys(
   client: KvClient,
   prefix: string,
   call: CallLimits,
-): Promise<string[]> {
+): Promise<Completion> {
   // Keys that need quotes are not offered, because each shell quotes differently.
-  return (await namesUnder(client, prefix, call)).filter(isPlainWord);
+  return offerOnly(await namesUnder(client, prefix, call), isPlainWord);
 }
 
 /** Completes a path in the REPL, which quotes the candidates itself. */
@@ -168,25 +177,55 @@ async function completePaths(
   folder: string,
   typed: string,
   call: CallLimits,
-): Promise<string[]> {
-  if (typed === '..' || typed === '~') return [`${typed}/`];
+): Promise<Completion> {
+  if (typed === '..' || typed === '~') return toCompletion([`${typed}/`]);
   // Treat a lone dot as the start of a name such as `.env`, not as the current folder.
   const { base, rest } = typed === '.' ? { base: folder, rest: typed } : splitPath(folder, typed);
   const start = typed.slice(0, typed.length - rest.length);
-  const names = await namesUnder(client, base + rest, call);
-  return names
-    .filter((name) => name !== base)
-    .map((name) => (typed === '' ? pathTo(folder, name) : start + name.slice(base.length)))
-    .filter((path) => path === escapeLine(path) && !path.includes('\ufffd'));
+  const toPath = (name: string): string =>
+    typed === '' && name !== base ? pathTo(folder, name) : start + name.slice(base.length);
+  const { candidates, next, cutOffPrefix } = await namesUnder(client, base + rest, call);
+  const paths = candidates
+    .filter(({ word }) => word !== base)
+    .map((one) => ({ ...one, word: toPath(one.word) }));
+  const cutOff = cutOffPrefix === undefined ? {} : { cutOffPrefix: toPath(cutOffPrefix) };
+  return offerOnly({ candidates: paths, next, ...cutOff }, canBeTyped);
 }
 
-async function namesUnder(client: KvClient, prefix: string, call: CallLimits): Promise<string[]> {
-  const { entries } = await client.range(underPrefix(prefix), {
-    ...call,
-    consistency: 'stale',
-    limit: limits.keysMax,
-    keysOnly: true,
-    delimiter,
-  });
-  return entries.map((entry) => (entry.type === 'item' ? entry.key : entry.prefix));
+/** Whether a name has neither control characters nor invalid UTF-8. */
+export function canBeTyped(name: string): boolean {
+  return name === escapeLine(name) && !name.includes('\ufffd');
+}
+
+/** Leaves out candidates, which still limit what Tab inserts. */
+export function offerOnly(
+  all: Completion,
+  isOffered: (word: string, index: number) => boolean,
+): Completion {
+  const words = all.candidates.map(({ word }) => word);
+  const candidates = all.candidates.filter(({ word }, index) => isOffered(word, index));
+  if (candidates.length === words.length) return all;
+  if (candidates.length === 0) return toCompletion([]);
+  return { ...all, candidates, cutOffPrefix: all.cutOffPrefix ?? commonPrefix(words) };
+}
+
+async function namesUnder(client: KvClient, prefix: string, call: CallLimits): Promise<Completion> {
+  const range = underPrefix(prefix);
+  const read = { ...call, consistency: 'stale' } as const;
+  // A truncated value comes with its size, which `keysOnly` omits.
+  const page = { ...read, limit: limits.keysMax, valueBytesMax: 1, delimiter };
+  const { entries, more } = await client.range(range, page);
+  const candidates = entries.map(toCandidate);
+  const next = candidates.some(({ word }) => word.endsWith(delimiter)) ? 'nospace' : 'done';
+  if (!more) return { candidates, next };
+  // Names are sorted, so the first and the last one determine what all of them share.
+  const last = await client.range(range, { ...read, limit: 1, keysOnly: true, reverse: true });
+  const words = [...candidates, ...last.entries.map(toCandidate)].map(({ word }) => word);
+  return { candidates, next, cutOffPrefix: commonPrefix(words) };
+}
+
+function toCandidate(entry: RangeEntry): Candidate {
+  return entry.type === 'item'
+    ? { word: entry.key, description: formatBytes(entry.valueBytes ?? entry.value.length) }
+    : { word: entry.prefix, description: count(entry.keys, 'key') };
 }

@@ -21,12 +21,14 @@ export async function writeStyledLines(
 }
 
 export function paintLines(lines: readonly Line[], paint: ChalkInstance): string {
-  const painted = ({ text, tone }: Span): string => {
-    const { color, bold, dimColor, inverse }: Style = styles[tone];
-    const colored = color === undefined ? text : paint[color](text);
-    if (inverse) return paint.inverse(colored);
-    if (bold) return paint.bold(colored);
-    return dimColor ? paint.dim(colored) : colored;
-  };
+  const painted = ({ text, tone }: Span): string => paintText(text, styles[tone], paint);
   return lines.map((line) => `${line.map(painted).join('')}\n`).join('');
+}
+
+export function paintText(text: string, style: Style, paint: ChalkInstance): string {
+  const { color, bold, dimColor, inverse, underline } = style;
+  const colored = color === undefined ? text : paint[color](text);
+  if (inverse) return paint.inverse(colored);
+  if (bold) return paint.bold(underline ? paint.underline(colored) : colored);
+  return dimColor ? paint.dim(colored) : colored;
 }

@@ -118,8 +118,19 @@ it.each([
   ['copy a ~/t', ['~/top ']],
 ])('completes %j in a folder', async (line, candidates) => {
   await type('cd app');
-  expect((await shell.complete(line)).candidates).toEqual(candidates);
+  expect((await shell.complete(line, [])).candidates.map(({ text }) => text)).toEqual(candidates);
 });
+
+it.each(['get ~/hosts/', 'cd ~/hosts/', 'list --prefix=~/hosts/'])(
+  'inserts nothing from the cut-off list of %j',
+  async (line) => {
+    for (let host = 100; host < 160; host += 1) cluster.store.put(`hosts/db-${host}`, 'up');
+    for (const key of ['hosts/cache/a', 'hosts/web/a']) cluster.store.put(key, 'up');
+    await type('cd app');
+    const { typed, common, isCutOff } = await shell.complete(line, []);
+    expect({ common, isCutOff }).toEqual({ common: typed, isCutOff: true });
+  },
+);
 
 describe('a script', () => {
   const script = async (text: string) => (await cluster.run(['repl', '-c', text])).stdout;

@@ -1,5 +1,3 @@
-import type { Movement } from '../state/actions.ts';
-
 /** Key names for xterm-compatible terminals, indexed by the text after `ESC [` or `ESC O`. */
 const sequences = {
   A: 'up',
@@ -16,6 +14,12 @@ const sequences = {
   '6~': 'pageDown',
   '7~': 'home',
   '8~': 'end',
+  '1;5C': 'ctrl-right',
+  '1;5D': 'ctrl-left',
+  '3;5~': 'ctrl-delete',
+  '1;3C': 'alt-f',
+  '1;3D': 'alt-b',
+  '3;3~': 'alt-d',
 } as const;
 
 const characters = {
@@ -26,6 +30,18 @@ const characters = {
   '\b': 'backspace',
   '\x7f': 'backspace',
   '\x1b': 'escape',
+  '\x1e': 'ctrl-^',
+  '\x1f': 'ctrl-_',
+  // Terminals send Alt as Esc. Other combinations stay two key presses, since they may be just that.
+  '\x1b\r': 'alt-enter',
+  '\x1b\b': 'alt-backspace',
+  '\x1b\x7f': 'alt-backspace',
+  '\x1bb': 'alt-b',
+  '\x1bd': 'alt-d',
+  '\x1bf': 'alt-f',
+  '\x1by': 'alt-y',
+  '\x1b<': 'alt-<',
+  '\x1b>': 'alt->',
 } as const;
 
 const names: ReadonlyMap<string, KeyPress> = new Map([
@@ -52,7 +68,7 @@ export interface MouseEvent {
  */
 const token =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
-  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|\r\n|./gsu;
+  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|\x1b[\r\x08\x7fbdfy<>]|\r\n|./gsu;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
 const unfinished = /\x1b(?:\[M[^\x1b]{0,2}|\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
 
@@ -103,25 +119,11 @@ function parseKeyPress(text: string): KeyPress | undefined {
   return /\p{Cc}/u.test(text) ? undefined : text;
 }
 
+/** Returns the Alt combination that Esc followed by this key stands for, if there is one. */
+export function altKey(key: KeyPress): KeyPress | undefined {
+  return Object.values(characters).find((name) => name === `alt-${key}`);
+}
+
 export function isCharacter(key: KeyPress): boolean {
   return [...key].length === 1;
 }
-
-/** Maps a navigation key to its movement. Returns undefined for other keys. */
-export function movementOf(key: KeyPress): Movement | undefined {
-  return movementKeys.get(key);
-}
-
-const movementKeys: ReadonlyMap<string, Movement> = new Map([
-  ['up', 'up'],
-  ['k', 'up'],
-  ['down', 'down'],
-  ['j', 'down'],
-  ['pageUp', 'pageUp'],
-  ['pageDown', 'pageDown'],
-  [' ', 'pageDown'],
-  ['home', 'first'],
-  ['g', 'first'],
-  ['end', 'last'],
-  ['G', 'last'],
-]);

@@ -1,10 +1,3 @@
-import { joinLines, splitTyped } from './shell-words.ts';
-
-const limits = {
-  /** Maximum length of a multiline paste to show inline. Longer text would push the prompt off the screen. */
-  shownChars: 400,
-} as const;
-
 /** Terminal input: keystrokes or one complete paste. */
 export type TypedInput =
   | { readonly type: 'keys'; readonly text: string }
@@ -55,37 +48,7 @@ function partialMarkerLength(text: string): number {
   return 0;
 }
 
-/** Stores text pasted into the current input line, so that pasted commands do not run until the user presses Enter. */
-export class PastedText {
-  readonly #texts = new Map<string, string>();
-
-  /**
-   * Returns the text to insert into the input line for a paste. A multiline paste is joined into one line or, if it is
-   * too long or cannot be joined safely, replaced with a placeholder.
-   */
-  add(text: string): string {
-    const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
-    if (!lines.includes('\n')) return printable(lines);
-    const { open, pipe } = splitTyped(lines);
-    const joined = joinLines(lines);
-    if ((open ?? pipe) === undefined && joined.length <= limits.shownChars)
-      return printable(joined);
-    const count = lines.split('\n').length;
-    const name = `[paste ${this.#texts.size + 1}: ${count} lines]`;
-    this.#texts.set(name, lines);
-    return name;
-  }
-
-  /** Replaces the placeholders in a line with the pasted text, then clears the stored pastes. */
-  expand(line: string): string {
-    let expanded = line;
-    for (const [name, text] of this.#texts) expanded = expanded.replace(name, () => text);
-    this.#texts.clear();
-    return expanded;
-  }
-}
-
-/** Removes control characters, which would move the line editor's cursor. */
-function printable(text: string): string {
-  return text.replaceAll('\t', ' ').replace(/\p{Cc}/gu, '');
+/** Returns a paste as lines of a command. Terminals send newlines as CR, and the last ones would only add empty lines. */
+export function pastedLines(text: string): string {
+  return text.replace(/\r\n?/g, '\n').replace(/(?<!\n)\n+$/, '');
 }

@@ -1,6 +1,6 @@
-import { bracketedPaste, PasteFilter } from '../../terminal/paste.ts';
+import { type Burst, detectBursts } from './key-bursts.ts';
 import { isMouseReport, type KeyPress, type MouseEvent, parseKeys } from './key-press.ts';
-import { type Burst, detectBursts } from './raw-paste.ts';
+import { bracketedPaste, PasteFilter } from './paste.ts';
 
 const limits = {
   /** Esc also starts escape sequences, so it counts as a key press only if nothing follows within this time. */
@@ -13,7 +13,7 @@ const limits = {
 const mouseReports = { on: '\x1b[?1000h\x1b[?1006h', off: '\x1b[?1000l\x1b[?1006l' } as const;
 
 interface KeyboardEvents {
-  mouse(event: MouseEvent): void;
+  mouse?(event: MouseEvent): void;
   press(press: KeyPress, burst?: Burst): void;
   paste(text: string): void;
 }
@@ -122,7 +122,7 @@ export class Keyboard {
     for (const [index, press] of presses.entries()) {
       if (!this.#isOn) return;
       if (typeof press === 'string') this.#events.press(press, burstAt(index));
-      else if (this.#mouse === 'on') this.#events.mouse(press);
+      else if (this.#mouse === 'on') this.#events.mouse?.(press);
     }
   }
 }

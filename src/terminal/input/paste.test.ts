@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PastedText, PasteFilter, type TypedInput } from './paste.ts';
+import { PasteFilter, pastedLines, type TypedInput } from './paste.ts';
 
 describe('PasteFilter', () => {
   it('forwards keys immediately, including Escape and arrows', () => {
@@ -65,28 +65,10 @@ function endsInKey(text: string): boolean {
   return text.endsWith('\x1b') || text.endsWith('\x1b[');
 }
 
-describe('PastedText', () => {
-  it.each([
-    ['get a', 'get a'],
-    ['get a\n', 'get a'],
-    ['get a\r\nset k "b\nc"\r\n', 'get a; set k "b\\nc"'],
-    ['get\ta\x1b[31m', 'get a[31m'],
-    ["get '|'\nget a", 'get "|"; get a'],
-    ['set k {"a":1}\nget k', 'set k {"a":1}; get k'],
-    ['# only\n# comments', ''],
-  ])('shows %j as %j', (text, shown) => {
-    const pasted = new PastedText();
-    expect(pasted.add(text)).toBe(shown);
-    expect(pasted.expand(shown)).toBe(shown);
-  });
-
-  it('shows a placeholder for long or incomplete text, and expands it', () => {
-    const pasted = new PastedText();
-    const long = Array.from({ length: 100 }, (_, index) => `get $& ${index}`).join('\n');
-    expect(pasted.add(`${long}\n`)).toBe('[paste 1: 100 lines]');
-    expect(pasted.add('b"\nget c')).toBe('[paste 2: 2 lines]');
-    const line = 'get a; [paste 1: 100 lines]; set "[paste 2: 2 lines]';
-    expect(pasted.expand(line)).toBe(`get a; ${long}; set "b"\nget c`);
-    expect(pasted.expand(line)).toBe(line);
-  });
+it.each([
+  ['get a\n', 'get a'],
+  ['get a\r\nset k "b\rc"\r\n\r\n', 'get a\nset k "b\nc"'],
+  ['a\tb\n\nc', 'a\tb\n\nc'],
+])('pastes %j as the lines %j', (text, lines) => {
+  expect(pastedLines(text)).toBe(lines);
 });

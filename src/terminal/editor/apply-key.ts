@@ -1,0 +1,53 @@
+import { isCharacter, type KeyPress } from '../input/key-press.ts';
+import { trySplitTyped } from '../shell-words.ts';
+import type { Editor } from './editor-state.ts';
+import { recallKey, searchFor } from './history-recall.ts';
+import { menuKey, narrow } from './menu.ts';
+import { draftOf, editDraft, replaceTo, typeCharacter } from './text-edits.ts';
+
+const aliases: ReadonlyMap<KeyPress, KeyPress> = new Map([
+  ['ctrl-a', 'home'],
+  ['ctrl-e', 'end'],
+  ['ctrl-b', 'left'],
+  ['ctrl-f', 'right'],
+  ['ctrl-p', 'up'],
+  ['ctrl-n', 'down'],
+  ['ctrl-d', 'delete'],
+  ['ctrl-g', 'escape'],
+  ['ctrl-left', 'alt-b'],
+  ['ctrl-right', 'alt-f'],
+  ['ctrl-delete', 'alt-d'],
+]);
+
+/** Applies a key. Returns undefined if it is for the owner, as Enter, Tab and Esc are outside a menu or a search. */
+export function applyKey(editor: Editor, pressed: KeyPress): Editor | undefined {
+  const key = aliases.get(pressed) ?? pressed;
+  const { mode } = editor;
+  const handled = mode?.type === 'menu' ? menuKey(editor, mode, key) : mode && recallKey(mode, key);
+  if (handled !== undefined) return handled;
+  const draft = draftOf(editor);
+  const next = isCharacter(key) ? typeCharacter(draft, key) : editDraft(draft, key);
+  if (next?.lastEdit === 'type' && mode?.type === 'menu') return narrow(next, mode);
+  return next && { ...next, mode: undefined };
+}
+
+/** Inserts text that is not made of key presses, such as a paste. */
+export function insertText(editor: Editor, text: string): Editor {
+  const { mode, cursor } = editor;
+  if (mode?.type === 'search') return searchFor(mode, mode.query + text);
+  return { ...replaceTo(draftOf(editor), cursor, text), mode: undefined };
+}
+
+/**
+ * Starts another line of a command: for Alt-Enter, and for Enter while a quote is open or after a backslash. Otherwise
+ * returns undefined.
+ */
+export function continueCommand(editor: Editor, key: KeyPress): Editor | undefined {
+  const draft = { ...editor, mode: undefined };
+  if (key === 'alt-enter') return insertText(draft, '\n');
+  if (key !== 'enter') return undefined;
+  const { commands, open } = trySplitTyped(editor.text);
+  if (open === undefined) return undefined;
+  const isInQuote = open !== '\\' && editor.cursor > (commands.at(-1)?.at(-1)?.start ?? 0);
+  return insertText(isInQuote ? draft : { ...draft, cursor: editor.text.length }, '\n');
+}

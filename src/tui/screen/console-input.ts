@@ -1,0 +1,28 @@
+import { layoutEditor, type Viewport } from '../../terminal/editor/layout.ts';
+import { type Line, plain, type Span } from '../../terminal/styled-text.ts';
+import { consolePrompt } from '../state/reduce-console.ts';
+import type { ConsoleState, Prompt } from '../state/state.ts';
+
+export const placeholder = 'get, set, delete, list, help';
+
+/** Returns the rows of the console's input and of its menu. */
+export function consoleInput(
+  { activity, folder }: ConsoleState,
+  editor: Prompt,
+  viewport: Viewport,
+): readonly Line[] {
+  const isAsking = activity === 'asking';
+  const prompt = plain(isAsking ? 'answer: ' : consolePrompt(folder), 'focus');
+  const hint = editor.hint || (editor.text === '' && !isAsking ? ` ${placeholder}` : '');
+  const view = { editor, prompt, marks: editor.marks, hint };
+  return layoutEditor(view, viewport).map((cells) => {
+    // Ink creates a node for each span, so join the cells of one tone.
+    const spans: Span[] = [];
+    for (const { text, tone: own, isCursor } of cells) {
+      const tone = isCursor ? 'current' : own;
+      const before = spans.at(-1)?.tone === tone ? spans.pop()?.text : '';
+      spans.push({ text: before + text, tone });
+    }
+    return spans;
+  });
+}
