@@ -93,6 +93,31 @@ describe('rangeAll', () => {
     expect(requests[1]).toMatchObject({ revision: 7, range: { start: 'a\0' } });
   });
 
+  it.each([
+    ['after it has begun', 1, 'COMPACTED', [undefined, undefined]],
+    ['from the start', 0, ['a', 'b'], [undefined, true, true]],
+  ])(
+    'never mixes the history with retained versions: compacted %s',
+    async (_, at, result, kept) => {
+      const requests: (boolean | undefined)[] = [];
+      let sent = 0;
+      async function* stream(_method: unknown, request: { kept?: boolean }) {
+        if (requests.push(request.kept) > at && !request.kept)
+          throw new MokvError('COMPACTED', 'old');
+        sent += 1;
+        yield { revision: 7, items: [{ key: sent === 1 ? 'a' : 'b' }], groups: [], last: sent > 1 };
+        throw new MokvError('RESOURCE_EXHAUSTED', 'the client has not read from the stream');
+      }
+      const read = async () => {
+        const keys = [];
+        for await (const entry of readAll({ stream } as never, {}, { revision: 7, kept: true }))
+          keys.push(keyOf(entry));
+        return keys;
+      };
+      expect([await read().catch(({ code }) => code), requests]).toEqual([result, kept]);
+    },
+  );
+
   it('respects its limit across servers', async () => {
     const client = await filled(['a', 'b', 'c', 'd', 'e']);
     for (const server of [1, 2]) context.server(server).streamMessagesMax = 1;

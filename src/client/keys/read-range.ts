@@ -83,8 +83,7 @@ async function* readParts(
       if (yield* readFromServer(calls, position, options, report)) return;
       if (position.taken === taken) throw truncatedListError();
     } catch (error) {
-      const isInterrupted = canResume(error) || hasCode(error, 'RESOURCE_EXHAUSTED');
-      if (isInterrupted && position.mayResumeAfter(taken)) continue;
+      if (position.mayResumeAfter(error, taken)) continue;
       throw position.taken > 0 ? explainCompaction(error) : error;
     }
   }
@@ -150,6 +149,7 @@ class RangePosition {
   #inexact = 0;
   #repeats = 0;
   #restarts = 0;
+  #isRetained = false;
 
   constructor(range: KeyRange, options: RangeOptions) {
     this.#range = range;
@@ -166,12 +166,25 @@ class RangePosition {
     return rangeRequest(this.#rest(), {
       ...this.#options,
       revision: this.revision,
+      kept: this.#isRetained,
       limit: limit === undefined || limit === 0 ? undefined : limit - this.taken + duplicates,
     });
   }
 
-  /** Whether to try another server after a failed request. `taken` is the entry count from before that request. */
-  mayResumeAfter(taken: number): boolean {
+  /**
+   * Switches to retained versions if the caller allows them. They lack leased keys, so a read that has begun in the
+   * history must end there.
+   */
+  #fallBackToRetained(): boolean {
+    if (!this.#options.kept || this.#isRetained || this.taken > 0) return false;
+    this.#isRetained = true;
+    return true;
+  }
+
+  /** Whether to try again after a failed request. `taken` is the entry count from before that request. */
+  mayResumeAfter(error: unknown, taken: number): boolean {
+    if (hasCode(error, 'COMPACTED')) return this.#fallBackToRetained();
+    if (!canResume(error) && !hasCode(error, 'RESOURCE_EXHAUSTED')) return false;
     // Limit the number of retries that yield no entries. A filtered read can scan for a long time without a match, and
     // each retry has to repeat that scan.
     if (this.taken === taken) this.#restarts += 1;
