@@ -411,10 +411,8 @@ describe('details', () => {
       state.raft.latest && state.nodeDetail.latest ? state : undefined,
     );
     expect(raft.latest?.value).toMatchObject({ nodeId: 'n1', entries: [{ index: 9 }] });
-    expect(nodeDetail.latest?.value.info.configuration).toEqual({
-      'data-dir': '/d',
-      'rpc-port': '8400',
-    });
+    const configuration = { 'data-dir': '/d', 'rpc-port': '8400' };
+    expect(nodeDetail.latest?.value.info.configuration).toEqual(configuration);
   });
 });
 

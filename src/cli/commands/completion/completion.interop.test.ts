@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { hasProgram } from '../../../../test/support/prerequisites.ts';
-import { completionScripts } from './completion-scripts.ts';
+import { completionScripts, cutOffNote } from './completion-scripts.ts';
 
 const execute = promisify(execFile);
 const main = fileURLToPath(new URL('../../main.ts', import.meta.url));
@@ -47,6 +47,13 @@ describe.skipIf(!hasProgram('bash', 'completions in bash', '--version'))('bash',
       `COMP_LINE='${line}' COMP_POINT=${line.length}; _mokv; printf '%s\\n' "\${COMPREPLY[@]}"`,
     );
     expect(stdout.trimEnd().split('\n').filter(Boolean)).toEqual(words);
+  });
+
+  it('shows that a list is cut off, with the prefix that all names share', async () => {
+    const mokv = `mokv() { printf ':nospace\\nhosts/db-0\\t2 B\\nhosts/\\t${cutOffNote}\\n'; }`;
+    const complete = `COMP_LINE='mokv get h' COMP_POINT=10 COMP_TYPE=9; _mokv`;
+    const stdout = await bash(`${mokv}; ${complete}; printf '%s\\n' "\${COMPREPLY[@]}"`);
+    expect(stdout).toBe(`hosts/db-0\nhosts/ (${cutOffNote})\n`);
   });
 
   function bash(command: string): Promise<string> {

@@ -85,7 +85,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   colorTerm: 'set to truecolor to enable 24-bit colors',
   program: 'command name in hints; set by bin/mokv if mokv is not on PATH',
   debug: 'if set, prints stack traces for errors',
-  screenReader: "if true, 'mokv top' prints each change as a line",
+  screenReader: "if true, 'mokv top' prints lines, and the REPL no hints",
   lcAll: "locale; 'mokv top' uses ASCII unless the locale is UTF-8",
   lcCtype: 'locale, if LC_ALL is not set',
   lang: 'locale, if neither LC_ALL nor LC_CTYPE is set',

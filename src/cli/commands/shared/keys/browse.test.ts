@@ -127,6 +127,8 @@ it.each(['get ~/hosts/', 'cd ~/hosts/', 'list --prefix=~/hosts/'])(
     for (let host = 100; host < 160; host += 1) cluster.store.put(`hosts/db-${host}`, 'up');
     for (const key of ['hosts/cache/a', 'hosts/web/a']) cluster.store.put(key, 'up');
     await type('cd app');
+    const { stdout } = await cluster.run(['__complete', '--', 'get', 'hosts/']);
+    expect(stdout).toMatch(/\nhosts\/\tmore names than are listed\n$/);
     const { typed, common, isCutOff } = await shell.complete(line, []);
     expect({ common, isCutOff }).toEqual({ common: typed, isCutOff: true });
   },
