@@ -5,7 +5,7 @@ import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { ignoreMissingFile, rethrowFileError } from '../../shared/files/file-error.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
-import { joinLines, splitText, splitTyped } from '../../terminal/shell-words.ts';
+import { joinLines, splitText, trySplitTyped } from '../../terminal/shell-words.ts';
 
 const limits = {
   entriesMax: 1000,
@@ -84,7 +84,7 @@ function toSingleLine(text: string): string {
   if (!text.includes('\n')) return text;
   // Drop the pipe (`|`), if there is one, and everything after it. Otherwise, joining the lines would make later REPL
   // commands part of the pipe's /bin/sh command.
-  const end = splitTyped(text).commands.flat().at(-1)?.end ?? 0;
+  const end = trySplitTyped(text).commands.flat().at(-1)?.end ?? 0;
   const start = text.startsWith(' ') ? ' ' : '';
   return `${start}${joinLines(text.slice(0, end))}`;
 }

@@ -16,6 +16,8 @@ import type { PromptScreen } from './prompt-screen.ts';
 const limits = {
   /** How long the keys after Tab wait for its completion. A later result applies only if nothing was typed. */
   completionMs: 150,
+  /** For terminals without an Alt key, Esc stands for Alt if the next key follows within this time. */
+  altMs: 500,
 } as const;
 
 const noAdvice: LineAdvice = { marks: [], hint: '' };
@@ -46,7 +48,7 @@ export class LineEditor {
   #typedAhead: (() => void)[] = [];
   /** Whether later keys wait for the last one to take effect. */
   #isBusy = false;
-  #isAfterEscape = false;
+  #altUntilMs = 0;
   #isOn = false;
   #drawing: NodeJS.Immediate | undefined;
 
@@ -141,13 +143,12 @@ export class LineEditor {
   }
 
   #press(pressed: KeyPress): void {
-    // As in Emacs, Esc before a key stands for Alt.
-    const key = (this.#isAfterEscape && altKey(pressed)) || pressed;
+    const key = (performance.now() < this.#altUntilMs && altKey(pressed)) || pressed;
     const editor = this.#editor;
     const isEmpty = editor.text === '' && editor.mode === undefined;
     const isEnd = key === 'ctrl-d' && isEmpty;
     const edited = isEnd ? undefined : (applyKey(editor, key) ?? this.#editCommand(key));
-    this.#isAfterEscape = key === 'escape' && edited === undefined;
+    this.#altUntilMs = key === 'escape' && !edited ? performance.now() + limits.altMs : 0;
     if (edited !== undefined) this.#edit(edited);
     else if (isEnd) this.#submit(undefined);
     else if (key === 'enter') void this.#holdKeysDuring(this.#enter());

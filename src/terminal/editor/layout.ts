@@ -1,4 +1,3 @@
-import { count } from '../../shared/text/quantity.ts';
 import type { LineAdvice, Mark } from '../command-shell.ts';
 import { type Line, plain, type Span, type Tone, textOf } from '../styled-text.ts';
 import {
@@ -87,8 +86,9 @@ function inputRows(view: EditorView, viewport: Viewport): readonly Row[] {
   );
   if (height < 3 || all.length <= height) return rows;
   const note = (hidden: string, where: string): Row => {
-    const lines = count(hidden.split('\n').length, 'line');
-    return clipCells(cellsOf(plain(`(${lines} ${where})`, 'dim'), charset), columns - 1);
+    const lines = hidden.split('\n').length;
+    const amount = lines > 1 ? `${lines} lines` : 'more';
+    return clipCells(cellsOf(plain(`(${amount} ${where})`, 'dim'), charset), columns - 1);
   };
   if (top > 0) rows[0] = note(text.slice(0, shown[0]?.start), 'above');
   if (top + height < all.length) rows[height - 1] = note(text.slice(shown.at(-1)?.start), 'below');
@@ -180,10 +180,7 @@ function menuLines(menu: Menu, { columns, rows, charset }: Viewport): readonly L
   });
   if (fits) return lines;
   const position =
-    lines.length > 0 ? `${top + 1}-${top + lines.length} of ${candidates.length}` : 'none';
-  if (!isCutOff) return [...lines, plain(`  ${position}`, 'dim')];
-  return [
-    ...lines,
-    plain(`  ${position} so far; the list is cut off, so type more of the name`, 'warning'),
-  ];
+    lines.length > 0 ? `  ${top + 1}-${top + lines.length} of ${candidates.length}` : '';
+  const warning = isCutOff ? '  the list is cut off; type more of the name' : '';
+  return [...lines, [...plain(position, 'dim'), ...plain(warning, 'warning')]];
 }

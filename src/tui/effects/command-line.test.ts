@@ -196,6 +196,16 @@ it('recalls history entries that start with or contain the input', async () => {
   expect(typed()).toBe('get cfg/a');
 });
 
+it('edits a pasted script as lines, and keeps it if a paste is too long', async () => {
+  await at.press(':', '\x1b[200~set a "1\r2\x1b[201~', '\r', '"', up, 'x');
+  await at.shows('... 2x');
+  expect(typed()).toBe('set a "1\n2x\n"');
+  await at.press(`\x1b[200~${'x'.repeat(20_000)}\x1b[201~`);
+  await at.shows('! input too long');
+  await at.press('\r');
+  await at.shows('output of set a');
+});
+
 it('completes the common prefix, selects from a menu, and shows hints', async () => {
   await at.press(':get c\t');
   await at.shows('also   3 B');

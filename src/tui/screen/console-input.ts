@@ -1,11 +1,11 @@
-import { layoutEditor, type Viewport } from '../../terminal/editor/layout.ts';
+import { layoutEditor, type Row, type Viewport } from '../../terminal/editor/layout.ts';
 import { type Line, plain, type Span } from '../../terminal/styled-text.ts';
 import { consolePrompt } from '../state/reduce-console.ts';
 import type { ConsoleState, Prompt } from '../state/state.ts';
 
 export const placeholder = 'get, set, delete, list, help';
 
-/** Returns the rows of the console's input and of its menu. */
+/** Returns the rows of the console's input and of its menu or error. */
 export function consoleInput(
   { activity, folder }: ConsoleState,
   editor: Prompt,
@@ -14,15 +14,19 @@ export function consoleInput(
   const isAsking = activity === 'asking';
   const prompt = plain(isAsking ? 'answer: ' : consolePrompt(folder), 'focus');
   const hint = editor.hint || (editor.text === '' && !isAsking ? ` ${placeholder}` : '');
-  const view = { editor, prompt, marks: editor.marks, hint };
-  return layoutEditor(view, viewport).map((cells) => {
-    // Ink creates a node for each span, so join the cells of one tone.
-    const spans: Span[] = [];
-    for (const { text, tone: own, isCursor } of cells) {
-      const tone = isCursor ? 'current' : own;
-      const before = spans.at(-1)?.tone === tone ? spans.pop()?.text : '';
-      spans.push({ text: before + text, tone });
-    }
-    return spans;
-  });
+  const error = editor.isRejected && viewport.rows > 1 ? [plain(hint, 'warning')] : [];
+  const view = { editor, prompt, marks: editor.marks, hint: error.length > 0 ? '' : hint };
+  const rows = layoutEditor(view, { ...viewport, rows: viewport.rows - error.length });
+  return [...rows.map(toLine), ...error];
+}
+
+/** Ink creates a node for each span, so join the cells of one tone. */
+function toLine(cells: Row): Line {
+  const spans: Span[] = [];
+  for (const { text, tone: own, isCursor } of cells) {
+    const tone = isCursor ? 'current' : own;
+    const before = spans.at(-1)?.tone === tone ? spans.pop()?.text : '';
+    spans.push({ text: before + text, tone });
+  }
+  return spans;
 }
