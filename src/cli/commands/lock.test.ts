@@ -52,6 +52,17 @@ it('does not report a holder if --wait expires because the cluster is unreachabl
   });
 });
 
+it('says that --timeout does not limit the wait', async () => {
+  const holding = new AbortController();
+  const holder = cluster.run('lock a -- sleep 100', { signal: holding.signal });
+  await expect.poll(() => cluster.store.items.size).toBe(1);
+  const waiter = cluster.run('lock a --timeout 1m -- true');
+  await expect.poll(() => cluster.store.items.size).toBe(2);
+  holding.abort('SIGTERM');
+  await holder;
+  expect(await waiter).toMatchObject({ exit: 0, stderr: expect.stringContaining('use --wait') });
+});
+
 it('does not let the -q of a program silence the warning about it', async () => {
   expect((await cluster.run('lock a true -q')).stderr).toContain('not passed to "true"');
   expect((await cluster.run('lock -q a true -v')).stderr).not.toContain('not passed');

@@ -95,7 +95,7 @@ async function acquire(
   const mayWait = options.wait !== false && options.wait !== 0;
   let holder: Item | undefined = await firstInQueue(client, name, call);
   if (holder !== undefined && !mayWait) return failAsHeld(run, name, holder);
-  if (holder?.leaseId === 0) noteWriter(run)('waiting for the lock', strayKeyHint(holder));
+  if (holder !== undefined) await explainWait(run, holder);
   const waitMs = mayWait ? options.wait : options.timeout;
   using timer = new LinkedAbortController(run.signal);
   const timeout =
@@ -118,6 +118,14 @@ async function acquire(
   } finally {
     clearTimeout(timeout);
   }
+}
+
+/** Waiting is silent, unless it may never end or the user probably meant to limit it. */
+async function explainWait(run: Run<typeof flags>, holder: Item): Promise<void> {
+  const { wait, timeoutSource } = run.options;
+  if (holder.leaseId === 0) noteWriter(run)('waiting for the lock', strayKeyHint(holder));
+  else if (wait === undefined && timeoutSource === 'cli')
+    await printNote(run, 'waiting for the lock', '--timeout does not limit this wait; use --wait');
 }
 
 /** An unleased key is always an error. It never goes away, so a cron job would otherwise be skipped silently forever. */

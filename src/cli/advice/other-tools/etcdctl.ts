@@ -1,3 +1,4 @@
+import { escapePattern } from '../../../shared/keys/key-pattern.ts';
 import {
   command,
   deleteAllUnder,
@@ -14,7 +15,7 @@ import {
 const rangeCaveat = 'etcdctl treats two keys as a range, but mokv treats them as individual keys';
 
 const onceCaveat =
-  "--count 1 waits for the next change under a prefix; for a key that may already exist, use 'mokv wait --exists KEY'";
+  "--count 1 waits for the next change; for a key that may already exist, use 'mokv wait --exists KEY'";
 
 const authCaveat = 'this covers only tokens and passwords; permissions are always enforced';
 const passwordCaveat =
@@ -53,11 +54,16 @@ export const etcdctlCommands: ForeignCommands = {
       flags.has('--prev-kv') ? command('set', pair, ['--prev']) : undefined,
   },
   watch: {
-    flags: ['--rev=', '--once'],
+    flags: ['--rev=', '--once', '--prefix'],
     translate: (key, flags) => {
       const from = flagWith('--from-rev', flags.get('--rev'));
       if (!flags.has('--once')) return flags.has('--rev') ? command('watch', key, from) : undefined;
-      return { ...command('watch', key, [...from, '--count', '1']), caveat: onceCaveat };
+      const [name = '/'] = key;
+      // etcdctl watches one key, whereas mokv's argument is a prefix.
+      const isExact = key.length === 1 && !name.endsWith('/') && !flags.has('--prefix');
+      const match = isExact ? ['--match', escapePattern(name)] : [];
+      const once = command('watch', isExact ? [] : key, [...match, ...from, '--count', '1']);
+      return { ...once, caveat: onceCaveat };
     },
   },
   'etcdctl get': {

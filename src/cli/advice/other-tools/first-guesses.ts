@@ -25,7 +25,7 @@ const spellings: Readonly<Record<string, Spellings>> = {
   wait: {},
   set: {
     '--if-absent': ['--if-rev 0', '--cas 0', '--nx', '--if-not-exists'],
-    '--if-rev': ['--cas'],
+    '--if-rev': ['--cas', '--modify-index'],
   },
   lock: {
     '--no-wait': ['--timeout 0', '-timeout 0', '-n', '--nb', '--nonblock', '--try'],
@@ -43,6 +43,9 @@ export function correctFlags(
   const [word = '--', ...rest] = words;
   const known = spellings[name ?? ''];
   if (word === '--' || known === undefined) return words;
+  // In consul's `--cas --modify-index 3`, the second flag has the revision.
+  if (word === '--cas' && rest.some((one) => one.startsWith('--modify-index')))
+    return correctFlags(name, options, rest, operandCount);
   const find = (flag: string) => options.find(({ short, long }) => flag === short || flag === long);
   if (!isFlag(word) && name === 'lock' && operandCount > 0) {
     // This is the program, so the flags after it are its own.

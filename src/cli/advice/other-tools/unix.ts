@@ -1,5 +1,7 @@
 import { command, type ForeignCommands, unsupported, withCaveat } from './foreign-command.ts';
 
+const backupCaveat = 'a backup is a snapshot file';
+
 /** Unix commands, and other common verbs, that users are likely to try. */
 export const unixCommands: ForeignCommands = {
   cat: withCaveat('get', '<key...>', 'get prints the value of a key'),
@@ -25,9 +27,17 @@ export const unixCommands: ForeignCommands = {
     usage: '[file]',
     translate: ([file = 'backup.snap']) => ({
       ...command('snapshot save', [file]),
-      caveat: 'a backup is a snapshot file',
+      caveat: backupCaveat,
     }),
   },
+  'backup save': withCaveat('snapshot save', '<file>', backupCaveat),
+  'backup verify': withCaveat('snapshot verify', '<file>', backupCaveat),
+  'backup restore': withCaveat('snapshot restore', '<file>', backupCaveat),
+  ...unsupported(
+    'backup list',
+    'backups are ordinary files, and scheduled ones are in the backup-dir of the nodes',
+    "to see what one contains: 'mokv snapshot inspect FILE'",
+  ),
   restore: withCaveat('snapshot restore', '<file>', 'this replaces every key in the cluster'),
   ...unsupported(
     'unlock',
