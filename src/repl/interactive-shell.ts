@@ -47,14 +47,15 @@ export class InteractiveShell {
   #promptedAt = 0;
 
   constructor(options: InteractiveShellOptions) {
-    const { session, history, input, output, promptScreen } = options;
+    const { session, history, input, output, promptScreen, signal } = options;
     this.#options = options;
     this.#editor = new LineEditor({
       stdin: input,
       stdout: output,
       screen: promptScreen,
       history,
-      complete: (line) => completeLine(session.context, line),
+      // The session's signal belongs to the last command, and may already be aborted.
+      complete: (line) => completeLine({ ...session.context, signal }, line),
       advise: (line) => this.#advise(line),
       onLine: (text) => this.#onLine(text),
       onInterrupt: (wasReading) => this.#interrupt(wasReading),

@@ -56,14 +56,19 @@ export async function completeLine(
   const isCutOff = cutOffPrefix !== undefined;
   const shared = cutOffPrefix ?? commonPrefix(matching.map(({ word }) => word));
   const only = candidates.length === 1 && !isCutOff ? candidates[0]?.text : undefined;
-  const common = only ?? (shared.length > current.length ? quoteWord(shared) : typed);
+  const common = only ?? (shared.length > current.length ? quoteStart(shared) : typed);
   return { candidates, typed, common, isCutOff };
+}
+
+/** Quotes the start of a word. A quote stays open, so that the rest may contain spaces too. */
+function quoteStart(start: string): string {
+  return quoteWord(start).replace(/"$/, '');
 }
 
 /** Quotes a candidate and appends a space, unless it is a key prefix or a flag that still needs a value. */
 function toLineCandidate({ word, description }: Candidate, current: string): LineCandidate {
   return {
-    text: /[/=]$/.test(word) ? quoteWord(word) : `${quoteWord(word)} `,
+    text: /[/=]$/.test(word) ? quoteStart(word) : `${quoteWord(word)} `,
     label: word.slice(current.lastIndexOf('/') + 1) || word,
     tone: word.endsWith('/') ? 'name' : 'normal',
     description,

@@ -1,14 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
 import { within } from '../../shared/async/within.ts';
 import type { LineAdvice, LineCompletion } from '../../terminal/command-shell.ts';
-import { applyKey, continueCommand, insertText } from '../../terminal/editor/apply-key.ts';
+import { applyKey, continueCommand, pasteCommand } from '../../terminal/editor/apply-key.ts';
 import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
 import { startRecall, startsRecall } from '../../terminal/editor/history-recall.ts';
 import { cellsOf, layoutEditor, type Row, wrapCells } from '../../terminal/editor/layout.ts';
-import { withCompletion } from '../../terminal/editor/menu.ts';
-import { altKey, type KeyPress } from '../../terminal/input/key-press.ts';
+import { textToComplete, withCompletion } from '../../terminal/editor/menu.ts';
+import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { Keyboard } from '../../terminal/input/keyboard.ts';
-import { pastedLines } from '../../terminal/input/paste.ts';
 import { stopProcess } from '../../terminal/input/stop-process.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { PromptScreen } from './prompt-screen.ts';
@@ -60,7 +59,7 @@ export class LineEditor {
         else if (key === 'ctrl-z') void this.#suspend();
         else this.#enqueue(() => this.#press(key));
       },
-      paste: (text) => this.#enqueue(() => this.#edit(insertText(this.#editor, pastedLines(text)))),
+      paste: (text) => this.#enqueue(() => this.#edit(pasteCommand(this.#editor, text))),
     });
     // These stay after `stop`, since a terminal that has disconnected can still emit errors.
     options.stdin.on('end', options.onEnd).on('error', options.onEnd);
@@ -143,7 +142,7 @@ export class LineEditor {
   }
 
   #press(pressed: KeyPress): void {
-    const key = (performance.now() < this.#altUntilMs && altKey(pressed)) || pressed;
+    const key = performance.now() < this.#altUntilMs ? `alt-${pressed}` : pressed;
     const editor = this.#editor;
     const isEmpty = editor.text === '' && editor.mode === undefined;
     const isEnd = key === 'ctrl-d' && isEmpty;
@@ -183,7 +182,7 @@ export class LineEditor {
 
   async #complete(): Promise<void> {
     const editor = this.#editor;
-    const found = await this.#options.complete(editor.text.slice(0, editor.cursor));
+    const found = await this.#options.complete(textToComplete(editor));
     if (this.#editor === editor) this.#edit(withCompletion(editor, found));
   }
 

@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { applyKey, continueCommand, insertText } from './apply-key.ts';
+import { splitTyped, wordsOf } from '../shell-words.ts';
+import { applyKey, continueCommand, insertText, pasteCommand } from './apply-key.ts';
 import { type Editor, newEditor } from './editor-state.ts';
 import { startRecall, startsRecall } from './history-recall.ts';
-import { withCompletion } from './menu.ts';
+import { textToComplete, withCompletion } from './menu.ts';
 
 const history = ['get b', 'set a "1\n2"', 'get a', 'get b', 'list'];
 
@@ -58,10 +59,30 @@ it.each([
   ['|', 'ctrl-r a ctrl-r ctrl-s', 'set |a "1\n2"'],
   ['|', 'ctrl-r l z', 'list|'],
   ['|', 'ctrl-r l backspace b ctrl-e x', 'get bx|'],
-  ['is|', 'ctrl-r', 'l|ist'],
+  ['iS|', 'ctrl-r', 'l|ist'],
   ['is|', 'ctrl-r ctrl-g', 'is|'],
 ])('turns %j with %s into %j', (before, keys, after) => {
   expect(show(press(parse(before), keys))).toBe(after);
+});
+
+it.each(["'", '"'])('pastes any text inside %s as that text', (quote) => {
+  const pasted = fc.string({ unit: fc.constantFrom(...'\'"\\\n\t;#| n$&値') });
+  fc.assert(
+    fc.property(pasted, (value) => {
+      const { text } = pasteCommand(parse(`set k ${quote}|${quote}`), value);
+      expect(wordsOf(splitTyped(text).commands)).toEqual([['set', 'k', value]]);
+    }),
+  );
+});
+
+it.each([
+  ["get 'a|'", "'a'"],
+  ['get a|b', 'ab'],
+])('completes the whole word in %j', (line, typed) => {
+  expect(textToComplete(parse(`${line}; list`))).toBe(`get ${typed}`);
+  const candidates = [{ text: 'abc ', label: '', tone: 'normal' as const, description: '' }];
+  const completion = { candidates, typed, common: 'abc ', isCutOff: false };
+  expect(show(withCompletion(parse(line), completion))).toBe('get abc |');
 });
 
 describe('the menu', () => {

@@ -1,4 +1,5 @@
 import { isCharacter, type KeyPress } from '../input/key-press.ts';
+import { pastedLines, pastedText } from '../input/paste.ts';
 import { trySplitTyped } from '../shell-words.ts';
 import type { Editor } from './editor-state.ts';
 import { recallKey, searchFor } from './history-recall.ts';
@@ -36,6 +37,16 @@ export function insertText(editor: Editor, text: string): Editor {
   const { mode, cursor } = editor;
   if (mode?.type === 'search') return searchFor(mode, mode.query + text);
   return { ...replaceTo(draftOf(editor), cursor, text), mode: undefined };
+}
+
+/** Inserts a paste into a command. Inside a quote it is data, so it is escaped, and keeps its final newlines. */
+export function pasteCommand(editor: Editor, text: string): Editor {
+  const { open } = trySplitTyped(editor.text.slice(0, editor.cursor));
+  if (editor.mode?.type === 'search' || open === undefined || open === '\\')
+    return insertText(editor, pastedLines(text));
+  const lines = pastedText(text);
+  const escaped = open === "'" ? lines.replaceAll("'", "'\\''") : lines.replace(/["\\]/g, '\\$&');
+  return insertText(editor, escaped);
 }
 
 /**

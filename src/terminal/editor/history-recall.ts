@@ -36,7 +36,7 @@ export function recallKey(recall: Recall, key: KeyPress): Editor | undefined {
 
 /** Shows the newest entry that contains `query`. If there is none, the last match stays. */
 export function searchFor(recall: Recall, query: string): Editor {
-  const found = query === '' ? -1 : recall.entries.findIndex((entry) => entry.includes(query));
+  const found = query === '' ? -1 : recall.entries.findIndex((entry) => matchIn(entry, query) >= 0);
   const isFailing = found < 0 && query !== '';
   return show({ ...recall, query, index: isFailing ? recall.index : found, isFailing });
 }
@@ -46,17 +46,23 @@ function step(recall: Recall, by: 1 | -1): Editor {
   const { type, entries, query, index: from } = recall;
   const isNext = (entry: string, at: number): boolean =>
     (at - from) * by > 0 &&
-    (type === 'search' ? entry.includes(query) : entry.startsWith(query) && entry !== query) &&
+    (type === 'search' ? matchIn(entry, query) >= 0 : entry.startsWith(query) && entry !== query) &&
     entries.indexOf(entry) === at;
   const found = by === 1 ? entries.findIndex(isNext) : entries.findLastIndex(isNext);
   const index = found < 0 && (by === 1 || type === 'search') ? from : found;
   return show({ ...recall, index, isFailing: found < 0 });
 }
 
+/** Returns the offset of the first match, or -1. Like commands, the search ignores the case of ASCII letters. */
+function matchIn(entry: string, query: string): number {
+  const fold = (text: string): string => text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
+  return fold(entry).indexOf(fold(query));
+}
+
 function show(recall: Recall): Editor {
   const { type, before, entries, index, query } = recall;
   const text = entries[index];
   if (text === undefined) return { ...before, mode: type === 'search' ? recall : undefined };
-  const at = type === 'search' ? text.indexOf(query) : -1;
+  const at = type === 'search' ? matchIn(text, query) : -1;
   return { ...withText(before, { text, cursor: at < 0 ? text.length : at }), mode: recall };
 }

@@ -146,7 +146,7 @@ function withCursor([first = { text: ' ', tone: 'normal' }, ...rest]: Row): Row 
 }
 
 function marksOf({ marks, editor: { mode, text, cursor } }: EditorView): readonly Mark[] {
-  if (mode?.type !== 'search' || !text.startsWith(mode.query, cursor)) return marks;
+  if (mode?.type !== 'search' || cursor === text.length) return marks;
   return [...marks, { start: cursor, end: cursor + mode.query.length, tone: 'match' }];
 }
 

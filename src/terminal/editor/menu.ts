@@ -1,16 +1,27 @@
 import type { LineCompletion } from '../command-shell.ts';
 import type { KeyPress } from '../input/key-press.ts';
+import { trySplitTyped } from '../shell-words.ts';
 import type { Editor, Menu } from './editor-state.ts';
-import { type Draft, draftOf, replaceTo } from './text-edits.ts';
+import { type Caret, type Draft, draftOf, replaceTo } from './text-edits.ts';
 
 /** The most candidates that the menu shows at once. */
 export const menuRows = 8;
 
+/** Returns the text up to the end of the word that the cursor is in, since a completion replaces the whole word. */
+export function textToComplete({ text, cursor }: Caret): string {
+  const words = trySplitTyped(text).commands.flat();
+  return text.slice(
+    0,
+    words.find(({ start, end }) => start < cursor && cursor < end)?.end ?? cursor,
+  );
+}
+
 /** Inserts what all candidates share, and opens the menu if there is a choice. */
 export function withCompletion(editor: Editor, completion: LineCompletion): Editor {
   const { candidates, isCutOff, typed, common } = completion;
-  const start = editor.cursor - typed.length;
-  const draft = draftOf(editor);
+  if (candidates.length === 0 && !isCutOff) return editor;
+  const draft = { ...draftOf(editor), cursor: textToComplete(editor).length };
+  const start = draft.cursor - typed.length;
   const before = common === typed ? draft : replaceTo(draft, start, common);
   if (candidates.length < 2 && !isCutOff) return { ...before, mode: undefined };
   return select({ type: 'menu', candidates, isCutOff, before, start, selected: -1 }, -1);

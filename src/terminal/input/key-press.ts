@@ -119,11 +119,6 @@ function parseKeyPress(text: string): KeyPress | undefined {
   return /\p{Cc}/u.test(text) ? undefined : text;
 }
 
-/** Returns the Alt combination that Esc followed by this key stands for, if there is one. */
-export function altKey(key: KeyPress): KeyPress | undefined {
-  return Object.values(characters).find((name) => name === `alt-${key}`);
-}
-
 export function isCharacter(key: KeyPress): boolean {
   return [...key].length === 1;
 }

@@ -48,7 +48,12 @@ function partialMarkerLength(text: string): number {
   return 0;
 }
 
-/** Returns a paste as lines of a command. Terminals send newlines as CR, and the last ones would only add empty lines. */
+/** Restores a paste's newlines, which terminals send as CR. */
+export function pastedText(text: string): string {
+  return text.replace(/\r\n?/g, '\n');
+}
+
+/** Like `pastedText`, without the final newlines, which would only add empty lines. */
 export function pastedLines(text: string): string {
-  return text.replace(/\r\n?/g, '\n').replace(/(?<!\n)\n+$/, '');
+  return pastedText(text).replace(/(?<!\n)\n+$/, '');
 }

@@ -196,12 +196,12 @@ it('recalls history entries that start with or contain the input', async () => {
   expect(typed()).toBe('get cfg/a');
 });
 
-it('edits a pasted script as lines, and keeps it if a paste is too long', async () => {
+it('edits a pasted script as lines, and takes a value of any size', async () => {
   await at.press(':', '\x1b[200~set a "1\r2\x1b[201~', '\r', '"', up, 'x');
   await at.shows('... 2x');
   expect(typed()).toBe('set a "1\n2x\n"');
   await at.press(`\x1b[200~${'x'.repeat(20_000)}\x1b[201~`);
-  await at.shows('! input too long');
+  expect(typed()).toHaveLength(20_013);
   await at.press('\r');
   await at.shows('output of set a');
 });

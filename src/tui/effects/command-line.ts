@@ -1,7 +1,7 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import type { LineTerminal } from '../../terminal/command-shell.ts';
 import { startRecall } from '../../terminal/editor/history-recall.ts';
-import { withCompletion } from '../../terminal/editor/menu.ts';
+import { textToComplete, withCompletion } from '../../terminal/editor/menu.ts';
 import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { KeyAction } from '../input/key-action.ts';
@@ -119,11 +119,11 @@ export class CommandLine {
   /** Completes the word before the cursor, unless the user has typed on meanwhile. */
   async complete(): Promise<void> {
     const { store, shell } = this.#options;
-    const { text, cursor } = this.#prompt() ?? {};
-    if (text === undefined) return;
-    const found = await shell.complete(text.slice(0, cursor), screenCommands(store.getState()));
+    const before = this.#prompt();
+    if (before === undefined) return;
+    const found = await shell.complete(textToComplete(before), screenCommands(store.getState()));
     const prompt = this.#prompt();
-    if (prompt?.text !== text || prompt.cursor !== cursor) return;
+    if (prompt?.text !== before.text || prompt.cursor !== before.cursor) return;
     this.#dispatchAll([{ type: 'promptEdited', editor: withCompletion(prompt, found) }]);
   }
 

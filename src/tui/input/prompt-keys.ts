@@ -1,9 +1,14 @@
 import { durationToMs } from '../../shared/text/quantity.ts';
-import { applyKey, continueCommand, insertText } from '../../terminal/editor/apply-key.ts';
+import {
+  applyKey,
+  continueCommand,
+  insertText,
+  pasteCommand,
+} from '../../terminal/editor/apply-key.ts';
 import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
 import { startsRecall } from '../../terminal/editor/history-recall.ts';
 import type { KeyPress } from '../../terminal/input/key-press.ts';
-import { pastedLines } from '../../terminal/input/paste.ts';
+import { pastedLines, pastedText } from '../../terminal/input/paste.ts';
 import { listPageSize } from '../screen/layout.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
@@ -76,18 +81,16 @@ export function pasteActions(
   if (prompt === undefined)
     return [showNotice('info', 'paste ignored: press : or / to open a prompt first')];
   const { type } = prompt.purpose;
-  // A value keeps its final newlines.
-  const lines = type === 'value' ? text.replace(/\r\n?/g, '\n') : pastedLines(text);
-  const isMultiline = type === 'value' || type === 'command';
-  return editActions(
-    prompt,
-    insertText(prompt, isMultiline ? lines : lines.replace(/\p{Cc}+/gu, ' ')),
-  );
+  if (type === 'command') return editActions(prompt, pasteCommand(prompt, text));
+  const inserted =
+    type === 'value' ? pastedText(text) : pastedLines(text).replace(/\p{Cc}+/gu, ' ');
+  return editActions(prompt, insertText(prompt, inserted));
 }
 
+/** Only the console lays out text of any length. It must take it too, or `set` would run without its pasted value. */
 function editActions(prompt: Prompt, editor: Editor): readonly KeyAction[] {
-  const { length } = editor.text;
-  const isTooLong = length > prompt.text.length && [...editor.text].length > limits.charactersMax;
+  const isLimited = prompt.purpose.type !== 'command' && editor.text.length > prompt.text.length;
+  const isTooLong = isLimited && [...editor.text].length > limits.charactersMax;
   return [isTooLong ? rejectInput(prompt, 'input too long') : { type: 'promptEdited', editor }];
 }
 

@@ -5,7 +5,7 @@ import type { ConsoleState, Prompt } from '../state/state.ts';
 
 export const placeholder = 'get, set, delete, list, help';
 
-/** Returns the rows of the console's input and of its menu or error. */
+/** Returns the rows of the console's input and of its menu. */
 export function consoleInput(
   { activity, folder }: ConsoleState,
   editor: Prompt,
@@ -14,10 +14,7 @@ export function consoleInput(
   const isAsking = activity === 'asking';
   const prompt = plain(isAsking ? 'answer: ' : consolePrompt(folder), 'focus');
   const hint = editor.hint || (editor.text === '' && !isAsking ? ` ${placeholder}` : '');
-  const error = editor.isRejected && viewport.rows > 1 ? [plain(hint, 'warning')] : [];
-  const view = { editor, prompt, marks: editor.marks, hint: error.length > 0 ? '' : hint };
-  const rows = layoutEditor(view, { ...viewport, rows: viewport.rows - error.length });
-  return [...rows.map(toLine), ...error];
+  return layoutEditor({ editor, prompt, marks: editor.marks, hint }, viewport).map(toLine);
 }
 
 /** Ink creates a node for each span, so join the cells of one tone. */

@@ -5,6 +5,9 @@ import type { Reducers } from './actions.ts';
 import { type ConsoleRow, type ConsoleState, type DashboardState, withUi } from './state.ts';
 
 const limits = {
+  /** A command's title is one row, and a pasted value would slow down every frame. */
+  titleCharacters: 1000,
+
   rowsMax: 5000,
   /** The pane's border plus one space of padding on each side. */
   marginCells: 4,
@@ -55,7 +58,8 @@ export function consolePrompt(folder: string): string {
 }
 
 export function commandLine(text: string, folder = ''): Line {
-  return [...plain(consolePrompt(folder), 'strong'), ...plain(text.trim(), 'strong')];
+  const shown = text.trim().slice(0, limits.titleCharacters);
+  return [...plain(consolePrompt(folder), 'strong'), ...plain(shown, 'strong')];
 }
 
 /** The width at which command output is wrapped. */

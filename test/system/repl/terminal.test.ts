@@ -187,7 +187,9 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.showsAtEnd('^C\nn1*> ');
     await at.keys('C-c');
     await at.keys('C-c');
-    await at.type('get a\r');
+    await at.type('get lon\t');
+    await at.shows('get long/');
+    await at.type('key\r');
     await at.showsAtEnd('1\nn1*> ');
   });
 

@@ -31,6 +31,8 @@ complete -F _mokv mokv
 
 const zsh = `#compdef mokv
 # zsh completion for mokv. Candidates come from 'mokv __complete'.
+# By default, zsh would put keys of the same size on one line, in reverse order.
+zstyle ':completion:*:*:mokv:*' list-grouped false
 _mokv() {
   local -a lines described
   local line word rest

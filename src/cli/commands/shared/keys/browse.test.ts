@@ -114,7 +114,7 @@ it.each([
   ['get db/h', ['db/host ']],
   ['cd ', ['db/']],
   ['cd ..', ['../']],
-  ['ls ../m', ['"../my dir/"']],
+  ['ls ../m', ['"../my dir/']],
   ['copy a ~/t', ['~/top ']],
 ])('completes %j in a folder', async (line, candidates) => {
   await type('cd app');
