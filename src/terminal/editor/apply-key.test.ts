@@ -95,18 +95,19 @@ describe('the menu', () => {
     }));
     return withCompletion(parse('get a| -j'), { candidates, typed: 'a', common: 'ab', isCutOff });
   };
-  const names = ['abc ', 'abd/', 'abe '];
+  const names = ['abc ', 'abd/', 'abd2 '];
 
   it.each([
     ['tab', 'get abc | -j', 'menu'],
     ['tab down tab tab', 'get abc | -j', 'menu'],
     ['shift-tab up', 'get abd/| -j', 'menu'],
-    ['pageDown', 'get abe | -j', 'menu'],
+    ['pageDown', 'get abd2 | -j', 'menu'],
     ['tab tab enter', 'get abd/| -j', undefined],
     ['tab tab x', 'get abd/x| -j', undefined],
     ['tab escape', 'get ab| -j', undefined],
     ['tab tab enter ctrl-_', 'get ab| -j', undefined],
-    ['e tab', 'get abe | -j', 'menu'],
+    ['d tab', 'get abd/| -j', 'menu'],
+    ['c', 'get abc| -j', undefined],
     ['z', 'get abz| -j', undefined],
   ])('handles %s', (keys, text, mode) => {
     const editor = press(open(names), keys);
@@ -119,7 +120,7 @@ describe('the menu', () => {
 
   it('opens for a cut-off list of one name, and never narrows it', () => {
     expect(open(['abc '], true).mode?.type).toBe('menu');
-    expect(press(open(['abc '], true), 'c').mode).toBeUndefined();
+    expect(press(open(names, true), 'd').mode).toBeUndefined();
   });
 });
 

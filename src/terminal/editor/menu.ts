@@ -39,11 +39,11 @@ export function menuKey(editor: Editor, menu: Menu, key: KeyPress): Editor | und
   return key === 'enter' && selected >= 0 ? { ...editor, mode: undefined } : undefined;
 }
 
-/** Keeps the candidates that still match after a typed character. A cut-off list closes, since it may lack the match. */
+/** Keeps the candidates that still match, if there is a choice. A cut-off list closes, since it may lack the match. */
 export function narrow(typed: Draft, menu: Menu): Editor {
   const word = typed.text.slice(menu.start, typed.cursor);
   const candidates = menu.candidates.filter(({ text }) => text.startsWith(word) && text !== word);
-  const staysOpen = menu.selected < 0 && !menu.isCutOff && candidates.length > 0;
+  const staysOpen = menu.selected < 0 && !menu.isCutOff && candidates.length > 1;
   return { ...typed, mode: staysOpen ? { ...menu, candidates, before: typed } : undefined };
 }
 
