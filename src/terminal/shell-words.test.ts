@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { joinCommands, splitText } from './shell-words.ts';
+import { hasBareJson, joinCommands, splitText } from './shell-words.ts';
 
 describe('splitText', () => {
   it.each<[text: string, commands: string[][]]>([
@@ -75,3 +75,14 @@ describe('splitText', () => {
 function valuesOf(text: string): string[][] {
   return splitText(text).commands.map((words) => words.map(({ value }) => value));
 }
+
+it.each([
+  ['set k {"a":1}; set l {"b":2}', true],
+  ['set k {\n  "a": [1]\n} --ttl 5s', true],
+  ['set k [\n1\n]', true],
+  ['set k [1]\nset l [2]', false],
+  ['set k {}', false],
+  [`set k '{\n"a": 1}'`, false],
+])('finds unquoted JSON in %j: %s', (text, isFound) => {
+  expect(hasBareJson(text, splitText(text).commands)).toBe(isFound);
+});

@@ -157,14 +157,15 @@ export function wordsOf(commands: SplitText['commands']): string[][] {
 }
 
 /**
- * Whether any word is JSON typed without surrounding quotes. `splitText` corrupts unquoted JSON by stripping its double
- * quotes.
+ * Whether the text has JSON without surrounding quotes. `splitText` would strip its double quotes, and would take the
+ * first line of a pasted document as the whole value.
  */
 export function hasBareJson(text: string, commands: SplitText['commands']): boolean {
-  return commands
-    .flat()
-    .map(({ start, end }) => text.slice(start, end))
-    .some((typed) => /^[[{].*"/.test(typed) && isJson(typed));
+  const opening = commands.flat().filter(({ start }) => /[[{]/.test(text.charAt(start)));
+  const lastBracket = Math.max(text.lastIndexOf('}'), text.lastIndexOf(']'));
+  const document = text.slice(opening[0]?.start ?? text.length, lastBracket + 1);
+  const words = opening.map(({ start, end }) => text.slice(start, end));
+  return [document, ...words].some((typed) => /["\n]/.test(typed) && isJson(typed));
 }
 
 /** Returns the words with quoted shell metacharacters masked, so that only unquoted ones remain. */
