@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { cp, readdir, rename, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
@@ -29,7 +30,8 @@ async function watchedStorage() {
   return { dir, storage, writer, failures, [Symbol.asyncDispose]: () => storage.close() };
 }
 
-const remove = (path: string) => rm(path, { recursive: true });
+/** Synchronous, so that a periodic check cannot see a directory that is half removed. */
+const remove = async (path: string) => rmSync(path, { recursive: true });
 const move = (path: string) => rename(path, `${path}-old`);
 
 async function replace(path: string): Promise<void> {
