@@ -57,7 +57,7 @@ it('does not count the wait for a reader toward --timeout', async () => {
 });
 
 it.runIf(process.platform === 'linux').each([
-  ['pipe', ['bash', '-c', 'set -o pipefail; "$@" | grep -m2 --line-buffered .', 'bash']],
+  ['pipe', ['sh', '-c', '{ "$@" || echo failed >&2; } | for n in 1 2; do head -n 1; done', 'sh']],
   ['socket', []],
 ])('an idle watch stops once the reader of its %s has left', async (kind, prefix) => {
   const { env } = await startServer();
@@ -68,7 +68,10 @@ it.runIf(process.platform === 'linux').each([
     await watch.printed(value);
   }
   if (kind === 'socket') watch.child.stdout.destroy();
-  expect((await watch.end()).code).toBe(0);
+  expect(await watch.end()).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('failed'),
+  });
 });
 
 it.each(['--version', 'nonsense'])('mokv %s waits until its output is written', async (word) => {

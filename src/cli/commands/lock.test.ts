@@ -99,7 +99,7 @@ describe('if another process holds the lock', () => {
 
 describe('--conflict-exit-code does not hide', () => {
   it("the program's exit code", async () => {
-    expect((await cluster.run('lock a --no-wait -q -E 0 -- false')).exit).toBe(1);
+    expect((await cluster.run(['lock', 'a', '-E', '0', '--', 'sh', '-c', 'exit 9'])).exit).toBe(9);
   });
 
   it('a key that blocks the lock forever', async () => {
