@@ -1,4 +1,4 @@
-import { constants, fstatSync, openSync } from 'node:fs';
+import { constants, fstatSync, openSync, readlinkSync } from 'node:fs';
 import { Socket } from 'node:net';
 
 const limits = { pollMs: 1000 } as const;
@@ -23,6 +23,8 @@ interface Bindings {
  */
 function watchPipe(): void {
   try {
+    // A named pipe can get another reader, as in a loop around `read line < FIFO`.
+    if (!readlinkSync('/proc/self/fd/1').startsWith('pipe:')) return;
     const handle = new ((process as unknown as Bindings).binding('tcp_wrap').TCP)(0);
     if (handle.open(openSync('/dev/stdout', constants.O_WRONLY | constants.O_NONBLOCK)) !== 0)
       return;

@@ -74,6 +74,27 @@ it.runIf(process.platform === 'linux').each([
   });
 });
 
+it('a watch outlives a reader of a named pipe, since another one may follow', async () => {
+  const { env } = await startServer();
+  const path = join(env.HOME, 'changes');
+  execFileSync('mkfifo', [path]);
+  const prefix = ['sh', '-c', `exec "$@" > '${path}'`, 'sh'];
+  const watch = new CommandProcess(['watch', 'k'], env, { prefix });
+  onTestFinished(() => void watch.child.kill('SIGKILL'));
+  for (const value of ['first', 'second']) {
+    const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    await watch.printed('watching');
+    const reader = new Socket({ fd, writable: false });
+    const read = Promise.race([once(reader, 'data'), once(reader, 'end')]);
+    await mokv(['set', 'k', value], { env });
+    expect(`${await read}`).toContain(value);
+    await once(reader.destroy(), 'close');
+    // Another command gives the watch time to notice that it has no reader.
+    await mokv(['get', 'k'], { env });
+  }
+  expect(watch.child.exitCode).toBeNull();
+});
+
 it.each(['--version', 'nonsense'])('mokv %s waits until its output is written', async (word) => {
   const { exit, reader, filledBytes } = await runIntoFullPipe(word);
   const output = await text(new Socket({ fd: reader, writable: false }));
