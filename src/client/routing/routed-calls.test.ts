@@ -169,6 +169,37 @@ it.each(['connects', 'answers'])(
   },
 );
 
+describe('a read whose last attempt is cut off by the deadline', () => {
+  const unverified = new MokvError('UNAVAILABLE', 'cannot verify the user', { hint: 'wait' });
+  const busy = new MokvError('RESOURCE_EXHAUSTED', 'too many lists', { hint: 'wait' });
+
+  it.each([unverified, busy])('reports the $code errors that used up its time', async (refusal) => {
+    const deadline = Date.now() + 2000;
+    context.server(1).stop();
+    // The backoff between passes is shorter than this, so the last attempt gets no response.
+    const silentFrom = deadline - 650;
+    context.server(0).behavior = () => (Date.now() < silentFrom ? refusal : 'hang');
+    await expect(context.client([0, 1]).get('k', { deadline })).rejects.toMatchObject({
+      code: refusal.code,
+      message: expect.stringContaining(refusal.message),
+      hint: 'wait',
+    });
+  });
+
+  it('reports the timeout if that attempt used most of its time', async () => {
+    const refusals = [unverified];
+    context.server(0).behavior = () => refusals.pop() ?? 'hang';
+    const read = context.client([0]).get('k', { timeoutMs: 950 });
+    await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+  });
+
+  it('reports the timeout if earlier attempts also timed out', async () => {
+    for (const index of [0, 1]) context.server(index).behavior = () => 'hang';
+    const read = context.client([0, 1]).get('k', { timeoutMs: 3200 });
+    await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+  });
+});
+
 it('reconnects until a load balancer picks the leader, if no follower forwards', async () => {
   const targets = [1, 2, 0].map((index) => parseEndpoint(context.server(index).endpoint));
   const balancer = await PortForward.to(targets);

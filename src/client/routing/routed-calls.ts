@@ -21,13 +21,20 @@ import type { CallOptions } from '../kv-api.ts';
 import {
   canResume,
   expiredDeadlineError,
-  idleTimeoutError,
   isDefinitiveResponse,
   toCallError,
 } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
 import { type ClientState, StateTracker } from './client-state.ts';
 import { ClusterSuccession, type PinOptions, type PinSource } from './cluster-succession.ts';
+import {
+  type FailedAttempt,
+  type FailoverState,
+  failoverLimits,
+  isFinalLimit,
+  isLessInformative,
+  timeoutError,
+} from './failover-state.ts';
 import { RememberedMembers } from './remembered-members.ts';
 import { Route, redirectTarget, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
@@ -35,13 +42,6 @@ import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
 
 const limits = {
-  /** Minimum timeout for one read attempt. Normally an attempt gets half of the call's remaining time. */
-  attemptMs: 1000,
-  /**
-   * Minimum time that must remain before the deadline to try all servers again. With less time, the retry would just
-   * time out and hide the more informative earlier errors.
-   */
-  passMs: 50,
   /**
    * Backoff for reconnecting when calls keep failing on the only open connection. Measured from when the connection was
    * opened, and reset when a call succeeds.
@@ -86,23 +86,6 @@ type MonitoredCall = CallLimits & { readonly control: MonitoredAttempt };
 interface RoutedCall<Result> extends NamedMethod {
   readonly kind: CallKind;
   readonly attempt: Attempt<Result>;
-}
-
-/** The failover state of one call. */
-interface FailoverState {
-  readonly kind: CallKind;
-  readonly call: CallLimits;
-  readonly options: CallOptions;
-  route: Route;
-  /** When the call started, in Unix milliseconds. */
-  readonly startedMs: number;
-  sinceMs: number;
-}
-
-interface FailedAttempt {
-  readonly control: MonitoredAttempt;
-  readonly ms: number;
-  readonly failure: MokvError;
 }
 
 /**
@@ -277,6 +260,7 @@ export class RoutedCalls {
       route: this.#route(kind),
       startedMs,
       sinceMs: startedMs,
+      hasTimedOut: false,
     };
     let step = failover.route.next();
     for (;;) {
@@ -319,7 +303,10 @@ export class RoutedCalls {
     const { kind, call, options, route, sinceMs } = failover;
     if (kind.isWatch) throw route.summary();
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
-    if (Date.now() + pauseMs + limits.passMs > Math.min(call.deadline, sinceMs + patienceMs)) {
+    if (
+      Date.now() + pauseMs + failoverLimits.passMs >
+      Math.min(call.deadline, sinceMs + patienceMs)
+    ) {
       throw timeoutError(failover);
     }
     this.state.failed(route.summary());
@@ -336,9 +323,10 @@ export class RoutedCalls {
       throw control.session === undefined ? failover.route.withEarlierFailures(failure) : failure;
     }
     const attemptTimeout = this.#retryableTimeout(control.address, kind, failure);
+    failover.hasTimedOut ||= attemptTimeout !== undefined;
     // An attempt that ran for a while before failing counts as progress, so reset the list of tried servers and the
     // idle timeout.
-    if (ms > limits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
+    if (ms > failoverLimits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
       failover.route = this.#route(kind);
       failover.sinceMs = Date.now();
     }
@@ -426,7 +414,7 @@ export class RoutedCalls {
   #attemptDeadline(deadline: number, { repeat, prefers }: CallKind): number {
     if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return deadline;
     const now = Date.now();
-    return Math.min(now + Math.max((deadline - now) / 2, limits.attemptMs), deadline);
+    return Math.min(now + Math.max((deadline - now) / 2, failoverLimits.attemptMs), deadline);
   }
 
   /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */
@@ -479,39 +467,4 @@ export class RoutedCalls {
     if (endpoint !== undefined) return endpoint;
     throw new MokvError('UNAVAILABLE', `a server reported an invalid leader address "${address}"`);
   }
-}
-
-/**
- * Creates the error for a call that timed out. Reports an idle timeout unless the call's deadline expired before the
- * idle timeout could have.
- */
-function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
-  const isEarly = call.deadline + limits.passMs < startedMs + (options.patienceMs ?? 0);
-  return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);
-}
-
-/** Whether the final attempt, cut off by the deadline, has a less informative error than the earlier attempts. */
-function isLessInformative(
-  { failure: { code }, ms }: FailedAttempt,
-  { kind, route }: FailoverState,
-): boolean {
-  const isSilent = code === 'DEADLINE_EXCEEDED' && kind.repeat === 'always';
-  if (code !== 'UNAVAILABLE' && !isSilent) return false;
-  if (route.summary().code === 'NO_LEADER') return true;
-  return !isSilent && route.isRetrying && ms <= limits.attemptMs;
-}
-
-/**
- * Whether a RESOURCE_EXHAUSTED error should fail the call instead of being retried. Reads with a deadline are retried,
- * because the condition is usually temporary (e.g. too many concurrent lists for one user). Reads without a deadline
- * fail, to avoid retrying forever. Writes also fail, because write limits are high enough that reaching one should be
- * reported.
- */
-function isFinalLimit(
-  { code }: MokvError,
-  { repeat, isWatch }: CallKind,
-  { deadline }: CallLimits,
-): boolean {
-  if (code !== 'RESOURCE_EXHAUSTED' || isWatch) return false;
-  return repeat !== 'always' || deadline === Number.POSITIVE_INFINITY;
 }
