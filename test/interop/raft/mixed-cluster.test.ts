@@ -69,8 +69,15 @@ describe.runIf(go).each(mixes)('a cluster of $name', ({ mix }) => {
     const leader = await ledBy(kind);
     await cluster.write(leader, 20);
     await cluster.writeUntilKilled(leader);
-    await cluster.write(await cluster.leader(), 100);
+    const successor = await cluster.leader();
+    await cluster.write(successor, 100);
     await cluster.expectEqualContents();
+    // A Go leader can reinstall its snapshot forever on a Go node with uncommitted entries (raft-wire.md, 8.1).
+    if (kind === 'go' && cluster.ofKind('go').includes(successor)) {
+      const mokv = first(cluster.ofKind('mokv'));
+      await successor.transferTo(mokv);
+      await mokv.until('leads', ({ role }) => role === 'leader');
+    }
     await leader.start();
     await cluster.expectEqualContents();
   });
