@@ -75,6 +75,13 @@ async function emptyDashboardBuffers() {
   for (const history of histories) history.splice(0, history.length - 1);
 }
 
+function usedHeapBytes() {
+  const spaces = v8.getHeapSpaceStatistics().filter((one) => !/code|trusted/.test(one.space_name));
+  return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+}
+// On Node 20, readings are up to 250 kB too high until this code has warmed up, which can hide a leak.
+for (let count = 0; count < 100; count += 1) usedHeapBytes();
+
 async function measure() {
   if (process.argv.includes('top')) await emptyDashboardBuffers();
   // Finalizers run between collections, and can release more objects.
@@ -83,8 +90,7 @@ async function measure() {
   const listeners = countListeners();
   await delay(0);
   collectGarbage();
-  const spaces = v8.getHeapSpaceStatistics().filter((one) => !/code|trusted/.test(one.space_name));
-  const heapBytes = spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+  const heapBytes = usedHeapBytes();
   // Buffers are freed in the background.
   await delay(5);
   const files = readdirSync('/proc/self/fd').length;
