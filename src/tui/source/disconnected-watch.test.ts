@@ -1,13 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
+import { startSource } from '../../../test/support/tui/start-source.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { Action } from '../state/actions.ts';
 import { staleAgeMs } from '../state/staleness.ts';
-import { initialState } from '../state/state.ts';
-import { createDashboardStore } from '../state/store.ts';
-import { subscriptionsOf } from '../state/subscriptions.ts';
-import { LiveSource } from './live-source.ts';
 
 it.each([
   [
@@ -73,20 +68,3 @@ describe('the keys pane', () => {
     expect(range).toHaveBeenCalledTimes(2);
   });
 });
-
-function startSource(...actions: Action[]) {
-  const setup = { clusterName: 'test', isProduction: false, charset: 'unicode' } as const;
-  const store = createDashboardStore(
-    initialState({ setup, nowMs: Date.now(), intervalMs: 200, writes: 'off' }),
-  );
-  for (const action of actions) store.dispatch(action);
-  const client = new FakeSourceClient();
-  client.watched.push({ type: 'initialEnd', revision: 5 }, { type: 'progress', revision: 5 });
-  const ending = new AbortController();
-  const running = new LiveSource({ client, store, subscriptionsOf }).run(ending.signal);
-  onTestFinished(() => {
-    ending.abort();
-    return running;
-  });
-  return { store, client };
-}

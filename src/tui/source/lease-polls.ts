@@ -1,4 +1,4 @@
-import type { Item, LeaseInfo } from '../../client/kv-api.ts';
+import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
@@ -27,7 +27,7 @@ export function pollLeases(
 ): Promise<number> {
   const { client, updates } = context;
   return poll(context, 'leases', signal, async () => {
-    const all = (await client.leases({ limit: limits.leasesMax, signal })).map(toLeaseRow);
+    const all = await listLeases(client, signal);
     const small = all.filter(({ keysCount }) => keysCount > 0 && keysCount <= limits.keysMax);
     const inspected = await Promise.all(
       small.slice(0, limits.inspectedMax).map((lease) => withKeys(client, lease, signal)),
@@ -40,6 +40,13 @@ export function pollLeases(
     // Read sequentially, because the server limits concurrent range reads per user.
     for (const name of [...names].sort()) queues.set(name, await readQueue(client, name, signal));
     times.keepOnly(names);
+    // A client that joined a queue during this poll has a lease that the first list lacks.
+    const isLeaseMissing = [...queues.values()]
+      .flat()
+      .some(({ leaseId }) => leaseId !== 0 && !byId.has(leaseId));
+    for (const lease of isLeaseMissing ? await listLeases(client, signal) : []) {
+      if (!byId.has(lease.id)) byId.set(lease.id, lease);
+    }
     const locks = await Promise.all(
       [...queues].flatMap(([name, queue]) =>
         queue.map(
@@ -63,8 +70,12 @@ export function pollLeases(
   });
 }
 
-function toLeaseRow({ remainingMs = 0, ...lease }: LeaseInfo): LeaseRow {
-  return { ...lease, expiresAtMs: Date.now() + remainingMs };
+async function listLeases(client: SourceClient, signal: AbortSignal): Promise<LeaseRow[]> {
+  const leases = await client.leases({ limit: limits.leasesMax, signal });
+  return leases.map(({ remainingMs = 0, ...lease }) => ({
+    ...lease,
+    expiresAtMs: Date.now() + remainingMs,
+  }));
 }
 
 async function withKeys(
