@@ -1,6 +1,7 @@
 // Follows docs/first-cluster.md on separate machines. Each test continues with the cluster that the previous one left.
-import { execFileSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
+import { once } from 'node:events';
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -28,6 +29,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
   let root: string;
   let etcdctl: string;
   let token = '';
+  let faketime: ChildProcess | undefined;
 
   beforeAll(async () => {
     etcdctl = await etcdProgram('etcdctl');
@@ -42,6 +44,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
 
   afterAll(async () => {
     for (const machine of machines.values()) await machine.stop('SIGKILL');
+    faketime?.stdin?.end();
     await lab.close();
     await rm(root, { recursive: true, force: true });
   });
@@ -106,9 +109,15 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
 
   it('starts with a plain "mokv serve" after 400 days switched off', async () => {
     await Promise.all(survivors().map((machine) => machine.stop('SIGKILL')));
-    const library = execFileSync('faketime', ['-m', '-f', '+0', 'printenv', 'LD_PRELOAD']);
+    // All processes share the semaphore of this wrapper, which removes it. Otherwise each would leave its own in
+    // /dev/shm, and faketime would fail whenever it reused one of their process IDs.
+    const script = 'echo "$LD_PRELOAD|$FAKETIME_SHARED"; exec cat';
+    const wrapper = spawn('faketime', ['-m', '-f', '+0', 'sh', '-c', script]);
+    faketime = wrapper;
+    const [library, shared] = `${await once(wrapper.stdout, 'data')}`.trim().split('|');
     Object.assign(env, {
-      LD_PRELOAD: `${library}`.trim(),
+      LD_PRELOAD: library,
+      FAKETIME_SHARED: shared,
       FAKETIME: '+400d',
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
     });
