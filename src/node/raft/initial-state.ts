@@ -63,6 +63,7 @@ export function initialState(options: RaftOptions): RaftState {
     role: follower,
     isRetiring: false,
     leaderContactAt: undefined,
+    lastLeader: undefined,
     commitIndex: Math.max(snapshotIndex, commitIndex),
     applyingIndex: snapshotIndex,
     appliedIndex: snapshotIndex,

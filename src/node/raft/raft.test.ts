@@ -341,6 +341,19 @@ describe('a follower whose leader disconnects', () => {
     return raft;
   }
 
+  it.each([201, 220])('accepts a handover from it at %i ms, but only in its term', (now) => {
+    const raft = follower();
+    const handOver = (from: string) => {
+      const envelope = { from, fromAddress: `${from}:1`, to: 'a', toAddress: 'a:1', rpcId: 9 };
+      raft.step({ ...envelope, type: 'timeoutNow', term: 0 }, now);
+      return raft.status(now).term;
+    };
+    raft.peerDisconnected('b', 200);
+    // By 220 ms, it is asking for pre-votes.
+    if (now === 220) raft.tick(now);
+    expect(['c', 'b', 'b'].map(handOver)).toEqual([2, 3, 3]);
+  });
+
   it('asks for pre-votes soon, and campaigns only when a majority has lost the leader too', () => {
     const raft = follower();
     raft.peerDisconnected('b', 200);

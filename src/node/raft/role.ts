@@ -59,6 +59,7 @@ export function followLeader(state: RaftState, request: AppendEntries | InstallS
   }
   const follower = becomeFollower(state, term, { id, address }, `${id} leads`);
   state.leaderContactAt = state.now;
+  state.lastLeader = { address, term };
   state.lastYield = undefined;
   state.isReportedRemoved = false;
   return follower;

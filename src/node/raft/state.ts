@@ -55,6 +55,8 @@ export interface RaftState {
   isRetiring: boolean;
   /** When this node last received a message from a leader or was the leader itself. Undefined if never. */
   leaderContactAt: number | undefined;
+  /** The last leader that this node followed. Kept after contact with it is lost. */
+  lastLeader: { readonly address: string; readonly term: number } | undefined;
   /** The highest index that is durable on a quorum, though not necessarily on this node. */
   commitIndex: number;
   /** The newest snapshot. The log holds the entries after it. */

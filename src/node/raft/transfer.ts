@@ -99,13 +99,14 @@ export function transferLost(leadership: Leadership, rpcId: number): void {
 }
 
 /**
- * Campaigns immediately, skipping pre-vote, but only if the request is from this node's current leader. A delayed
- * request must not depose that leader's successor.
+ * Campaigns immediately, skipping pre-vote, but only if the request is from the leader of the current term. A delayed
+ * request must not depose that leader's successor. The leader may seem disconnected, because a Go leader can close all
+ * of its connections after sending a snapshot.
  */
 export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
-  const { role, outbox } = state;
+  const { lastLeader, persistence, outbox } = state;
   outbox.send({ ...responseEnvelope(state, request), type: 'timeoutNowResponse' });
-  if (role.type !== 'follower' || role.leader?.address !== request.fromAddress) return;
+  if (lastLeader?.term !== persistence.term || lastLeader.address !== request.fromAddress) return;
   if (!mayCampaign(state)) return;
   requestVotes(state, `${request.from} hands leadership over`, { leadershipTransfer: true });
 }
