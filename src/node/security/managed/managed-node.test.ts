@@ -8,7 +8,7 @@ import { ManagedNode } from './managed-node.ts';
 const home = managedHomeForEachTest();
 const stored = () => readManagedFile(home.path(''));
 
-async function run(flags = {}, whileStarting?: () => Promise<unknown>) {
+async function run(flags = {}, whileStarting?: (node: ManagedNode) => Promise<unknown>) {
   await home.start(flags);
   const raised = new Set<string>();
   const facts = { members: [] as string[], isComplete: true, hasCluster: true };
@@ -18,7 +18,7 @@ async function run(flags = {}, whileStarting?: () => Promise<unknown>) {
     alarms: { raise: ({ kind }) => raised.add(kind), clear: (kind) => raised.delete(kind) },
     certificates: undefined,
   });
-  await whileStarting?.();
+  await whileStarting?.(node);
   node.follow(() => facts);
   await node.check();
   return { node, facts, raised };
@@ -50,6 +50,14 @@ it('adds its own flags when mokv init converts it while it runs', async () => {
     settings: { 'rpc-port': '9400', 'metrics-port': '0', 'data-dir': home.path('../mine') },
     mayBootstrap: false,
   });
+});
+
+it.each([true, false])('knows while starting whether it is a member: %s', async (isMember) => {
+  if (isMember) await home.init({ 'rpc-port': '9400' });
+  const { node } = await run({}, async (starting) => {
+    expect(starting.isMember).toBe(isMember);
+  });
+  expect(node.isMember).toBe(isMember);
 });
 
 it('keeps what mokv init changed while the node was starting', async () => {

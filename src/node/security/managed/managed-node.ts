@@ -66,7 +66,10 @@ export class ManagedNode {
 
   /** Whether the node is managed and has cert-dir to itself, which `mokv init` or an invitation ensures. */
   get isMember(): boolean {
-    return this.isManaged && this.#state === 'remembering';
+    if (this.#state !== 'starting') return this.isManaged && this.#state === 'remembering';
+    // The node serves calls before its first check, so rely on the file that it started with.
+    const { managed, nodeName } = this.#options.config;
+    return managed?.exclusion === undefined && managed?.storedSettings['node-name'] === nodeName;
   }
 
   /** The cert-dir. Only meaningful on a managed node. */
