@@ -60,7 +60,7 @@ import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
 export interface ClientOptions extends RoutingOptions {
   /** The client name used in request IDs. Must be unique to this client. Defaults to a random UUID. */
   readonly clientId?: string | undefined;
-  /** Whether concurrent operations are batched on a shared stream. Defaults to true. */
+  /** Whether concurrent operations and back-to-back writes share a stream. Defaults to true. */
   readonly pipeline?: boolean | undefined;
 }
 

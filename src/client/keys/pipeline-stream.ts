@@ -25,9 +25,10 @@ const limits = {
   messageOperationsMax: 512,
   /** Operations larger than this are sent in their own message. */
   messageBytesMax: 1024 * 1024,
-  /** Idle time after which the stream is closed, so that it does not keep the process alive. */
-  idleMs: 2000,
 } as const;
+
+/** Idle time after which a stream is closed. An open stream keeps the process alive, and a new one costs one call. */
+export const idleMs = 50;
 
 interface StreamOptions {
   readonly control: AttemptControl;
@@ -139,7 +140,7 @@ export class PipelineStream {
     if (this.#inFlight.size > 0) return;
     // Reset stall detection, because no responses are expected.
     this.#options.control.idleMs = 0;
-    if (performance.now() - this.#lastResponseAt > limits.idleMs) this.#close(undefined);
+    if (performance.now() - this.#lastResponseAt > idleMs) this.#close(undefined);
   }
 
   #prepareOperation(job: PipelinedJob): mokv.v1.IPipelinedOperation {

@@ -1,9 +1,10 @@
 import { getEventListeners } from 'node:events';
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { scaledRuns } from '../../../test/support/run-length.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
+import { idleMs } from './pipeline-stream.ts';
 
 const context = clusterForEachTest(2);
 
@@ -29,7 +30,7 @@ describe('operations that are issued in the same tick', () => {
     expect(callsOf(0)).toEqual(['pipeline', 'pipelined 4', 'pipelined 2']);
   });
 
-  it('reuse the open stream, even for a single operation', async () => {
+  it('reuse the open stream, even for a single write', async () => {
     const client = context.client();
     await Promise.all([client.set('a', bytes('1')), client.set('b', bytes('1'))]);
     await client.set('a', bytes('2'));
@@ -73,6 +74,83 @@ describe('a lone operation', () => {
     await Promise.all([client.set('a', bytes('1')), client.set('b', bytes('2'))]);
     expect(callsOf(0)).toEqual(['set', 'set']);
   });
+});
+
+describe('sequential writes', () => {
+  const unary = ['set', 'set', 'set', 'set'];
+
+  beforeEach(() => {
+    context.cluster.store.clusterId = 'c1c1c1c1c1c1c1c1';
+  });
+
+  it('move to a stream after a few unary calls', async () => {
+    const client = await connectedClient();
+    await setEach(client, 6);
+    expect(callsOf(0)).toEqual([...unary, 'pipeline', 'pipelined 1', 'pipelined 1']);
+  });
+
+  it('stay unary if they are far apart', async () => {
+    const client = await connectedClient();
+    for (const number of numbers(6)) {
+      await client.set(`k${number}`, '1');
+      vi.advanceTimersByTime(idleMs);
+    }
+    expect(callsOf(0)).toEqual([...unary, 'set', 'set']);
+  });
+
+  it('stay unary while they are traced', async () => {
+    const client = await connectedClient({ trace: () => undefined });
+    await setEach(client, 6);
+    expect(callsOf(0)).toEqual([...unary, 'set', 'set']);
+  });
+
+  it('stay unary in a cluster that may have mökv members', async () => {
+    context.cluster.store.clusterId = undefined;
+    await setEach(await connectedClient(), 6);
+    expect(callsOf(0)).toEqual([...unary, 'set', 'set']);
+  });
+
+  it('leave a read between them to a follower', async () => {
+    const client = await connectedClient();
+    await setEach(client, 6);
+    await client.get('k5');
+    await client.set('k6', '1');
+    expect(callsOf(1)).toEqual(['get']);
+    expect(callsOf(0).slice(unary.length)).toEqual(['pipeline', ...Array(3).fill('pipelined 1')]);
+  });
+
+  it('close their stream soon after the last one', async () => {
+    const client = await connectedClient();
+    await setEach(client, 6);
+    await vi.advanceTimersByTimeAsync(2 * idleMs);
+    await client.set('later', '1');
+    expect(callsOf(0).at(-1)).toBe('set');
+  });
+
+  it('are applied once when the leader stops before responding', async () => {
+    const client = await connectedClient();
+    await setEach(client, 6);
+    context.cluster.successor = context.server(1);
+    context.server(0).behavior = () => 'crash';
+    await client.set('last', '1');
+    expect(callsOf(0).at(-1)).toBe('pipelined 1');
+    expect(context.cluster.store.applied.slice(6)).toEqual(['set last 1']);
+  });
+
+  /** Returns a client that is connected to both servers, so that no handshake interrupts a streak. */
+  async function connectedClient(options = {}) {
+    const client = context.client([0, 1], options);
+    await client.set('first', '1');
+    await expect.poll(() => client.get('first').then(() => callsOf(1))).toContain('get');
+    vi.advanceTimersByTime(idleMs);
+    context.cluster.store.applied.length = 0;
+    for (const server of context.cluster.servers) server.calls.length = 0;
+    return client;
+  }
+
+  async function setEach(client: KvClient, count: number): Promise<void> {
+    for (const number of numbers(count)) await client.set(`k${number}`, '1');
+  }
 });
 
 describe('a pipeline', () => {

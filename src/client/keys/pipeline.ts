@@ -17,6 +17,7 @@ import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { KeyQueue } from './key-queue.ts';
 import { PipelineStream } from './pipeline-stream.ts';
 import { JobSet, type KeyOperation, PipelinedJob } from './pipelined-job.ts';
+import { WriteStreak } from './write-streak.ts';
 import type { SentWrite, Writes } from './writes.ts';
 
 const limits = {
@@ -35,8 +36,9 @@ const limits = {
 
 /**
  * Runs single-key operations (get, set, delete, touch and increment). Concurrent operations are batched on one stream
- * to the leader, preserving per-key order. After a leader change they are resent with the same request IDs. Uses unary
- * calls for a lone operation, and for servers that do not support pipelining.
+ * to the leader, preserving per-key order. After a leader change they are resent with the same request IDs. A streak of
+ * sequential writes uses the stream too, because an HTTP/2 stream per call doubles the client's CPU time. Other lone
+ * operations are unary calls, as are all operations on servers that do not support pipelining.
  */
 export class Pipeline {
   readonly #calls: RoutedCalls;
@@ -44,6 +46,7 @@ export class Pipeline {
   readonly #queue = new KeyQueue<PipelinedJob>();
   /** All unfinished jobs that are queued or in flight on a stream. */
   readonly #jobs = new JobSet<PipelinedJob>();
+  readonly #streak = new WriteStreak();
   #isFlushDue = false;
   #stream: PipelineStream | undefined;
   /** Aborts the search for a server when there is nothing left to send. */
@@ -115,14 +118,20 @@ export class Pipeline {
 
   #flush(): void {
     if (this.#queue.size === 0) return;
-    if (this.#stream !== undefined) {
-      this.#stream.send();
-      return;
-    }
-    const isLone =
-      this.#queue.size === 1 && this.#unaryInFlight === 0 && this.#serving === undefined;
-    if (isLone || Date.now() < this.#unsupportedUntil) this.#runAllUnary();
+    if (this.#shouldRunUnary()) this.#runAllUnary();
+    else if (this.#stream !== undefined) this.#stream.send();
     else void this.#serve();
+  }
+
+  #shouldRunUnary(): boolean {
+    const lone = this.#unaryInFlight === 0 ? this.#jobs.only : undefined;
+    // The stream goes to the leader, whereas a unary read is routed to a follower.
+    if (lone?.isRead) return true;
+    if (this.#stream !== undefined) return false;
+    if (Date.now() < this.#unsupportedUntil) return true;
+    if (lone === undefined || this.#serving !== undefined) return false;
+    // A trace reports each call. A cluster without an ID may have mökv members, which cannot retry a lost write.
+    return !this.#streak.isLong || this.#calls.isTraced || this.#calls.clusterId === undefined;
   }
 
   #runAllUnary(): void {
@@ -132,6 +141,7 @@ export class Pipeline {
       const done = (outcome?: unknown): void => {
         const isResponse = !(outcome instanceof MokvError) || isDefinitiveFailure(outcome.code);
         if (isResponse) this.#silentMs = 0;
+        if (isResponse && !job.isRead) this.#streak.extend();
         this.#unaryInFlight -= 1;
         this.#queue.done(job);
         this.#flushSoon();

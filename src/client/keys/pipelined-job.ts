@@ -128,6 +128,11 @@ export class JobSet<Job extends { index: number | undefined }> {
     return this.#jobs.length;
   }
 
+  /** The job, if there is exactly one. */
+  get only(): Job | undefined {
+    return this.#jobs.length === 1 ? this.#jobs[0] : undefined;
+  }
+
   add(job: Job): void {
     job.index = this.#jobs.length;
     this.#jobs.push(job);

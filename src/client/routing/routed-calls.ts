@@ -61,7 +61,7 @@ export interface RoutingOptions extends PinOptions, Introduction {
   readonly failFast?: boolean | undefined;
   /** Called with the new `state` whenever the connection state changes. */
   readonly onState?: ((state: ClientState) => void) | undefined;
-  /** Called after every call attempt, including retries. */
+  /** Called after every call attempt, including retries. While it is set, sequential writes do not share a stream. */
   readonly trace?: ((attempt: AttemptTrace) => void) | undefined;
 }
 
@@ -201,6 +201,10 @@ export class RoutedCalls {
 
   get clusterId(): string | undefined {
     return this.#connections.pin.id;
+  }
+
+  get isTraced(): boolean {
+    return this.#options.trace !== undefined;
   }
 
   /** Reports a finished attempt. `started` is a `performance.now()` timestamp. */
