@@ -140,7 +140,7 @@ export interface UnaryCall extends Call {
 
 /** Per-call state, from authentication through access logging. */
 export class CallContext {
-  readonly #startedMs = performance.now();
+  #startedMs = performance.now();
   readonly #interceptor: Interceptor;
   readonly method: string;
   readonly #call: Call;
@@ -186,6 +186,11 @@ export class CallContext {
       ? this.#interceptor.activity.originOf(client, this.user)
       : new Origin(this.user, this.peer, this.#call.getAuthContext().forwarded?.program ?? '');
     return this.#origin;
+  }
+
+  /** Leaves the time so far out of the call's recorded duration. */
+  restartTimer(): void {
+    this.#startedMs = performance.now();
   }
 
   requestArrived(bytes: number): void {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService, type Method } from '../../../api/services.ts';
@@ -56,6 +56,24 @@ describe('a lease', () => {
     expect(kept.response).toEqual({ ttlMs: 5000 });
     const { response } = await as('owner', keysService.leases, { leaseId });
     expect(response?.leases).toMatchObject([{ expiresAtMs: server.node.timeMs + 5000 }]);
+  });
+
+  it('is renewed with the leases of other idle clients, which does not count as a slow request', async () => {
+    const now = vi.spyOn(server.node.pacer, 'now').mockReturnValue(0);
+    const holders = await Promise.all(
+      Array.from({ length: 5 }, async () => {
+        const client = await server.connectAs('owner');
+        const { response } = await call(client, keysService.grantLease, { ttlMs: 60_000 });
+        return () => call(client, keysService.keepLease, { leaseId: response?.leaseId ?? 0 });
+      }),
+    );
+    await Promise.all(holders.map((renew) => renew()));
+    now.mockReturnValue(1000);
+    server.node.timeMs += 20_000;
+    const started = performance.now();
+    expect((await holders[0]?.())?.code).toBe('OK');
+    const uncountedMs = performance.now() - started - (server.calls.at(-1)?.durationMs ?? 0);
+    expect(uncountedMs).toBeGreaterThan(100);
   });
 
   it('is inaccessible to other users except admins', async () => {

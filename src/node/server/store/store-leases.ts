@@ -31,6 +31,12 @@ interface Dependencies {
   readonly holders: LeaseHolders;
 }
 
+interface Renewer extends Caller {
+  /** In Unix milliseconds. */
+  readonly deadline: number;
+  restartTimer(): void;
+}
+
 /** The audit entry for a lease revocation. A rejected revocation is recorded without keys. */
 export const revocation: KeyAccess = { operation: 'revokeLease', writes: true, reads: false };
 
@@ -59,14 +65,31 @@ export class StoreLeases {
   }
 
   /** Renews a lease. Rejects with NOT_FOUND or PERMISSION_DENIED. */
-  async keep({ user, peer, origin }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
+  async keep(caller: Renewer, leaseId: number): Promise<Outcome<'lease'>> {
     const { node, writes, holders } = this.#deps;
+    const { user, origin } = caller;
     const known = node.lease(leaseId);
-    if (known) await this.#rounds.join(peer, this.remainingMs(known), node.pacer.now());
+    if (known) await this.#awaitRound(caller, known);
     if ((await this.#findOwned(user, leaseId)) === undefined) throw leaseNotFound();
     const outcome = await writes.propose(user, { type: 'keepLease', leaseId });
     holders.note(leaseId, origin);
     return expectOutcome(outcome, 'lease');
+  }
+
+  async #awaitRound(caller: Renewer, lease: Lease): Promise<void> {
+    const { node, holders } = this.#deps;
+    const renewal = {
+      peer: caller.peer,
+      holder: holders.of(lease.id)?.peer,
+      ttlMs: lease.ttlMs,
+      remainingMs: this.remainingMs(lease),
+      timeoutMs: caller.deadline - Date.now(),
+    };
+    const round = this.#rounds.join(renewal, node.pacer.now());
+    if (round === undefined) return;
+    await round;
+    // The wait is deliberate, so it must not show up as a slow request.
+    caller.restartTimer();
   }
 
   /** Returns where a lease was last granted or renewed from, if that is known and the caller is an administrator. */
