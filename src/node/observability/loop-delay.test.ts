@@ -25,13 +25,19 @@ describe('the delay of the event loop', () => {
     vi.restoreAllMocks();
   });
 
-  it('is sampled often only for a while after a call or work', () => {
-    expect(untilSampleMs()).toBe(100);
-    delay.noteCall();
-    expect([untilSampleMs(), untilSampleMs()]).toEqual([10, 10]);
-    vi.advanceTimersByTime(980);
+  it('is sampled often only for a while after many calls or much work', () => {
+    for (let call = 0; call < 10; call += 1) delay.noteCall();
+    expect([untilSampleMs(), untilSampleMs()]).toEqual([100, 10]);
+    vi.advanceTimersByTime(90);
     workedMs += 50;
     expect([untilSampleMs(), untilSampleMs()]).toEqual([100, 10]);
+  });
+
+  it('does not wake the node more often because of occasional calls', () => {
+    for (let call = 0; call < 20; call += 1) {
+      delay.noteCall();
+      expect(untilSampleMs()).toBe(100);
+    }
   });
 
   it('counts the stall of the call that ends an idle time', () => {

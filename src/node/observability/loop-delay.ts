@@ -7,8 +7,6 @@ const limits = {
   idleMs: 100,
   /** Event loop utilization between two samples above which the loop counts as busy. */
   workShare: 0.3,
-  /** How long to keep the faster sampling rate after a client call. */
-  lingerMs: 1000,
 } as const;
 
 /**
@@ -23,16 +21,17 @@ export class LoopDelay {
   readonly #sinceScrape = createHistogram();
   #longestMs = 0;
   #busySamples = 0;
+  /** Client calls since the last sample. */
+  #calls = 0;
   #activeMs = performance.eventLoopUtilization().active;
   readonly #timer = new Interval((lateMs) => this.#sample(lateMs), limits.idleMs).unref();
 
   /**
-   * Records a client call and shortens the sampling interval, because event loop delays matter most while clients are
-   * active.
+   * Records a client call. Delays matter most while clients are active, but a sample costs about as much as a call, so
+   * sampling speeds up only if calls are at least as frequent as the samples would be.
    */
   noteCall(): void {
-    this.#busySamples = limits.lingerMs / limits.busyMs;
-    this.#timer.setPeriod(limits.busyMs);
+    this.#calls += 1;
   }
 
   /** Returns the longest event loop delay in microseconds since this method was last called. */
@@ -70,11 +69,10 @@ export class LoopDelay {
     this.#sinceScrape.record(Math.round((limits.busyMs + lateMs) * 1000));
     const { active } = performance.eventLoopUtilization();
     const hasWorked = active - this.#activeMs > limits.workShare * this.#intervalMs;
+    const isBusy = hasWorked || this.#calls >= this.#intervalMs / limits.busyMs;
     this.#activeMs = active;
-    this.#busySamples = Math.max(
-      this.#busySamples - 1,
-      hasWorked ? limits.idleMs / limits.busyMs : 0,
-    );
+    this.#calls = 0;
+    this.#busySamples = isBusy ? limits.idleMs / limits.busyMs : Math.max(this.#busySamples - 1, 0);
     this.#timer.setPeriod(this.#intervalMs);
   }
 }

@@ -80,9 +80,7 @@ export class Replica {
     this.#ports = ports;
     this.#proposals = new Proposals(memory.floors.calls);
     this.#largeWrites = new LargeWrites(ports.pacer);
-    this.#delayedSends = new DelayedSends(raft, ports, () =>
-      this.#guard(() => this.#runIteration()),
-    );
+    this.#delayedSends = new DelayedSends(raft, ports, this.#iterate);
     this.#formats = new CommandFormats(
       raft,
       (server) => server === id || ports.readsBatches(server),
@@ -211,7 +209,9 @@ export class Replica {
 
   receive(message: RaftMessage): void {
     this.#inbox.push(message);
-    this.#wake();
+    // A follower's response does not depend on other input, so another turn of the event loop would only cost CPU.
+    if (message.type === 'appendEntries') this.#iterate();
+    else this.#wake();
   }
 
   /**
@@ -348,9 +348,11 @@ export class Replica {
     this.#isIterationScheduled = true;
     this.#ports.defer(() => {
       this.#isIterationScheduled = false;
-      this.#guard(() => this.#runIteration());
+      this.#iterate();
     });
   }
+
+  readonly #iterate = (): void => this.#guard(() => this.#runIteration());
 
   /** Stops the replica if `work` throws: after an invariant violation, the node must not send or write anything. */
   #guard(work: () => void): void {

@@ -1,5 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
+import { Interval } from '../runtime/interval.ts';
 import { readFully, writeDataFile, writeFully } from './directory.ts';
 import { corrupt, diskError, type FailureLatch, isMissing } from './disk-error.ts';
 
@@ -33,8 +34,9 @@ export class HighWaterMark {
   #pending: Mark | undefined;
   /**
    * Coalesces updates to the high-water mark file, so that log appends do not each cost an extra thread pool operation.
+   * It shares its wakeup with the Raft tick.
    */
-  #markTimer: NodeJS.Timeout | undefined;
+  #markTimer: Interval | undefined;
   #syncDue = false;
   #syncTimer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
@@ -66,18 +68,13 @@ export class HighWaterMark {
   /** Advances the mark to a write that is already durable. */
   advance(mark: Mark): void {
     this.#pending = mark;
-    this.#markTimer ??= setTimeout(() => {
-      this.#markTimer = undefined;
-      this.#run();
-    }, limits.markIntervalMs).unref();
+    this.#markTimer ??= new Interval(() => this.#writeMark(), limits.markIntervalMs).unref();
   }
 
   /** Writes and syncs the latest mark immediately. */
   async flush(): Promise<void> {
-    clearTimeout(this.#markTimer);
-    this.#markTimer = undefined;
     this.#syncDue = true;
-    this.#run();
+    this.#writeMark();
     while (this.#running !== undefined) await this.#running;
   }
 
@@ -86,6 +83,12 @@ export class HighWaterMark {
     this.#isClosing = true;
     await this.flush();
     await this.#handle.close();
+  }
+
+  #writeMark(): void {
+    this.#markTimer?.close();
+    this.#markTimer = undefined;
+    this.#run();
   }
 
   #run(): void {
