@@ -20,6 +20,10 @@ export class ChurningMap<Key, Value> {
     return this.#map.size;
   }
 
+  has(key: Key): boolean {
+    return this.#map.has(key);
+  }
+
   get(key: Key): Value | undefined {
     return this.#map.get(key);
   }
@@ -36,6 +40,10 @@ export class ChurningMap<Key, Value> {
 
   delete(key: Key): boolean {
     return this.#map.delete(key);
+  }
+
+  clear(): void {
+    this.#map.clear();
   }
 
   values(): MapIterator<Value> {

@@ -1,3 +1,4 @@
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { Lag } from './lag.ts';
 import type { ServerId } from './membership/configuration.ts';
 import type { ProgressState } from './output.ts';
@@ -39,7 +40,7 @@ export interface Progress {
   failures: number;
   retryAt: number;
   /** Send times of unacknowledged heartbeats, by RPC ID. */
-  readonly heartbeats: Map<number, number>;
+  readonly heartbeats: ChurningMap<number, number>;
   heartbeatAt: number;
   /** How long the last heartbeat took. Infinite when it was rejected or lost. */
   heartbeatMs: number;
@@ -117,7 +118,7 @@ export function newProgress(
     sentAt: Number.NEGATIVE_INFINITY,
     failures: 0,
     retryAt: Number.NEGATIVE_INFINITY,
-    heartbeats: new Map(),
+    heartbeats: new ChurningMap(),
     heartbeatAt: Number.NEGATIVE_INFINITY,
     heartbeatMs: Number.POSITIVE_INFINITY,
     acceptsHeartbeats: false,

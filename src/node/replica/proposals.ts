@@ -1,3 +1,4 @@
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import {
   clusterVersionError,
@@ -69,7 +70,7 @@ export class Proposals {
    * Pending entries by index. An index can have several: a re-elected leader may reuse the index of an earlier entry
    * that is still undecided, because another node may hold that entry and win an election.
    */
-  readonly #pending = new Map<number, PendingProposal[]>();
+  readonly #pending = new ChurningMap<number, PendingProposal[]>();
   #appliedTerm = 0;
 
   /**
@@ -237,7 +238,7 @@ export class Proposals {
    */
   #rejectBefore(term: number): void {
     this.#appliedTerm = term;
-    for (const [index, all] of this.#pending) {
+    for (const [index, all] of [...this.#pending]) {
       const open = all.filter((pending) => pending.term >= term);
       if (open.length === 0) this.#pending.delete(index);
       else this.#pending.set(index, open);

@@ -1,3 +1,4 @@
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { leaderChange, notLeaderError, overloadError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { ReadOutcome } from '../raft/output.ts';
@@ -24,7 +25,7 @@ export class Reads {
   #waiting: ReadDone[] = [];
   #waitingCount = 0;
   #lastId = 0;
-  readonly #requested = new Map<number, readonly ReadDone[]>();
+  readonly #requested = new ChurningMap<number, readonly ReadDone[]>();
   /** Reads confirmed by the leader that are waiting for their read index to be applied, in index order. */
   #confirmed: ConfirmedRead[] = [];
 

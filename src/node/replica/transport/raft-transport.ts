@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { ChurningMap } from '../../../shared/churning-map.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { Random } from '../../../shared/random.ts';
 import type { SnapshotMeta } from '../../raft/entry.ts';
@@ -62,7 +63,7 @@ export class RaftTransport {
   readonly #limiter = new EventLimiter();
   #clients: { readonly id: ServerId; readonly address: string; readonly client: PeerClient }[] = [];
   /** Response callbacks for the requests that the core has not responded to yet. */
-  readonly #routes = new Map<number, Respond>();
+  readonly #routes = new ChurningMap<number, Respond>();
   readonly #serving = new Set<Promise<void>>();
   readonly #inbound = new Set<InboundConnection>();
   /** Whether each peer was running mokv (true) or Go mökv (false) when it last connected. */

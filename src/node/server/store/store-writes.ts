@@ -1,3 +1,4 @@
+import { ChurningMap } from '../../../shared/churning-map.ts';
 import {
   leaderChange,
   loadingSnapshotError,
@@ -55,7 +56,7 @@ export class StoreWrites {
   readonly #node: LocalNode;
   readonly #limits: ServiceLimits;
   readonly #leases: Pick<LeasePermissions, 'checkAttach'>;
-  readonly #inFlightByUser = new Map<string, UserWrites>();
+  readonly #inFlightByUser = new ChurningMap<string, UserWrites>();
   #inFlight = 0;
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
   #addingBytes = 0;
