@@ -105,6 +105,7 @@ function medianOf(rounds: readonly Round[]): Round | undefined {
     operationsPerSecond: of('operationsPerSecond'),
     p99Ms: of('p99Ms'),
     cpuMicros: of('cpuMicros'),
+    clientCpuMicros: of('clientCpuMicros'),
   };
 }
 

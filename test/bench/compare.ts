@@ -1,18 +1,22 @@
 // Server CPU per operation of the working tree, relative to another commit: npm run bench:compare -- --help
 import { spawnSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect } from '../../src/client/index.ts';
 import { messageOf } from '../../src/shared/errors.ts';
 import { buildCheckout, buildReleased } from '../support/processes/released-build.ts';
 import { orUsageError } from '../support/usage-error.ts';
-import { type Comparison, computeCost, formatComparisons, type Round } from './compare/costs.ts';
+import { computeCost, formatComparisons, type Round } from './compare/costs.ts';
 import { type CompareSettings, parseSettings, usage, workload } from './compare/settings.ts';
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { countText } from './report/words.ts';
 import { clientFilesIn } from './systems/client-files.ts';
 import { startMokv } from './systems/mokv-system.ts';
-import { type System, shapeText } from './systems/system.ts';
+import { type System, shapeText, stopSystem } from './systems/system.ts';
+
+/** The paths of mokv.js in both builds. `parent` is the scratch directory. */
+type Builds = Readonly<Record<'parent' | 'commit' | 'own' | 'baseline', string>>;
 
 interface Cluster {
   readonly name: string;
@@ -55,36 +59,31 @@ function resolveCommit(revision: string): string {
 
 async function compare(commit: string, settings: CompareSettings): Promise<void> {
   if (process.platform !== 'linux') throw new Error('bench:compare needs Linux: it reads /proc');
-  const clusters = await buildAndStart(commit, settings);
-  log(`writing ${countText(settings.keys)} keys`);
-  const filled = await runOnBoth(clusters, 'writing the keys', (generator) =>
-    generator.fill(settings.keys, workload.valueBytes),
-  );
-  const keys = Math.min(...filled);
-  if (keys < settings.keys) {
-    const sizes = filled.map(countText).join(' and ');
-    log(`warning: writing timed out at ${sizes} keys; the machine is too busy for reliable ratios`);
-  }
-  const comparisons: Comparison[] = [];
+  const builds = await buildBoth(commit);
+  const comparisons = settings.loads.map((load) => ({ ...load, rounds: [] as Round[] }));
   try {
-    for (const load of settings.loads) {
-      comparisons.push({
-        ...load,
-        rounds: await measureRounds(clusters, { ...load, keys }, settings),
-      });
+    // Identical builds differ by several percent from one process start to the next.
+    for (let started = 1; started <= settings.clusters; started += 1) {
+      log(`starting pair ${started} of ${settings.clusters}`);
+      await using cleanup = new AsyncDisposableStack();
+      const clusters = await startBoth(builds, settings, cleanup);
+      const keys = await fillBoth(clusters, settings);
+      for (const { rounds, ...load } of comparisons)
+        rounds.push(...(await measureRounds(clusters, { ...load, keys }, settings)));
     }
   } finally {
-    // The loads that finished before a failure are still valid.
+    // The rounds that finished before a failure are still valid.
+    const measured = comparisons.filter(({ rounds }) => rounds.length > 0);
     const sections = [
-      `${describeMachine()}. ${shapeText(workload)}, ${countText(keys)} keys. Rounds: ${settings.rounds}.`,
-      formatComparisons(commit, comparisons),
+      `${describeMachine()}. ${shapeText(workload)}, ${countText(settings.keys)} keys. Clusters per build: ${settings.clusters}. Rounds per cluster: ${settings.rounds}.`,
+      formatComparisons(commit, measured),
       `Median server CPU per operation. A ratio above 1 means that the working tree uses more than ${commit}.`,
     ];
-    if (comparisons.length > 0) process.stdout.write(`${sections.join('\n\n')}\n`);
+    if (measured.length > 0) process.stdout.write(`${sections.join('\n\n')}\n`);
   }
 }
 
-async function buildAndStart(commit: string, settings: CompareSettings): Promise<ClusterPair> {
+async function buildBoth(commit: string): Promise<Builds> {
   // Registered first, so that a build is killed before its directory is removed.
   const exiting = new AbortController();
   process.once('exit', () => exiting.abort());
@@ -96,30 +95,54 @@ async function buildAndStart(commit: string, settings: CompareSettings): Promise
     `cannot build ${commit}`,
     buildReleased(commit, { parent, signal }),
   );
-  const start = async (name: string, folder: string, program: string): Promise<Cluster> => {
-    const request = { ...workload, program, directory: join(parent, folder) };
-    const system = await withContext(`cannot start ${name}`, startMokv(request));
-    if (settings.observesClients && program === own)
-      await observeClients(system, request.directory);
-    return { name, generator: new LoadGenerator(system) };
-  };
-  log('starting both clusters');
-  return Promise.all([
-    start('the working tree', 'own', own),
-    start(commit, 'baseline', baseline.path),
-  ]);
+  return { parent, commit, own, baseline: baseline.path };
 }
 
-/** Makes every node measure its clients until the benchmark exits. A failing stream ends the benchmark. */
-async function observeClients({ ports }: System, directory: string): Promise<void> {
-  const { cluster } = await connect(`127.0.0.1:${ports[0]}`, clientFilesIn(directory));
+function startBoth(
+  { parent, commit, own, baseline }: Builds,
+  settings: CompareSettings,
+  cleanup: AsyncDisposableStack,
+): Promise<ClusterPair> {
+  const start = async (name: string, program: string): Promise<Cluster> => {
+    const directory = await mkdtemp(join(parent, 'cluster-'));
+    cleanup.defer(() => rm(directory, { recursive: true, maxRetries: 5 }));
+    const request = { ...workload, program, directory };
+    const system = await withContext(`cannot start ${name}`, startMokv(request));
+    cleanup.defer(() => stopSystem(system));
+    if (settings.observesClients && program === own)
+      cleanup.use(await observeClients(system, directory));
+    return { name, generator: cleanup.use(new LoadGenerator(system)) };
+  };
+  return Promise.all([start('the working tree', own), start(commit, baseline)]);
+}
+
+/** Returns how many keys both clusters hold. */
+async function fillBoth(clusters: ClusterPair, settings: CompareSettings): Promise<number> {
+  log(`writing ${countText(settings.keys)} keys`);
+  const filled = await runOnBoth(clusters, 'writing the keys', (generator) =>
+    generator.fill(settings.keys, workload.valueBytes),
+  );
+  const keys = Math.min(...filled);
+  if (keys < settings.keys) {
+    const sizes = filled.map(countText).join(' and ');
+    log(`warning: writing timed out at ${sizes} keys; the machine is too busy for reliable ratios`);
+  }
+  return keys;
+}
+
+/** Makes every node measure its clients until the result is disposed. A failing stream ends the benchmark. */
+async function observeClients({ ports }: System, directory: string): Promise<Disposable> {
+  const client = await connect(`127.0.0.1:${ports[0]}`, clientFilesIn(directory));
   for (const port of ports) {
-    const reports = cluster.clients({ at: { host: '127.0.0.1', port } });
+    const reports = client.cluster.clients({ at: { host: '127.0.0.1', port } });
     await reports.next();
     void (async () => {
       while (!(await reports.next()).done);
-    })();
+    })().catch((error: unknown) => {
+      if (client.state !== 'closed') throw error;
+    });
   }
+  return { [Symbol.dispose]: () => client.close() };
 }
 
 async function measureRounds(
@@ -128,7 +151,7 @@ async function measureRounds(
   settings: CompareSettings,
 ): Promise<Round[]> {
   const { warmUpRounds, warmUpMs, measuredMs } = settings;
-  log(`measuring ${load.scenario}`);
+  log(`measuring ${load.scenario}, ${load.inFlight} in flight`);
   const rounds: Round[] = [];
   while (rounds.length < warmUpRounds + settings.rounds) {
     const round = await runOnBoth(clusters, `load "${load.scenario}"`, async (generator) =>

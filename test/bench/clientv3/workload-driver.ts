@@ -24,6 +24,7 @@ export interface Round {
   readonly p99Ms: number;
   /** CPU time of all nodes per operation. */
   readonly cpuMicros: number;
+  readonly clientCpuMicros: number;
 }
 
 type DriverRequest = Workload & { readonly id: number; readonly ms: number };
@@ -32,6 +33,7 @@ type DriverResult = Readonly<Record<'operations' | 'seconds' | 'p99Ms', number>>
 /** One clientv3 client with default options, which spreads its requests over all nodes. */
 export class WorkloadDriver extends ControlledProcess<DriverRequest> {
   readonly system: System;
+  readonly #pid: number;
 
   static async start(system: System): Promise<WorkloadDriver> {
     const { tls } = await system.leader();
@@ -42,15 +44,19 @@ export class WorkloadDriver extends ControlledProcess<DriverRequest> {
   private constructor(system: System, program: Program) {
     super(`clientv3 on ${system.name}`, program);
     this.system = system;
-    this.spawn(['workloads']);
+    this.#pid = this.spawn(['workloads']).pid ?? 0;
   }
 
   /** Runs the workload for `ms`, and at least once per caller. Rejects if a request fails or a response is wrong. */
   async measure(workload: Workload, ms: number): Promise<Round> {
     const pids = pidsOf(this.system);
-    const cpuSeconds = cpuSecondsOf(pids);
+    const before = { nodes: cpuSecondsOf(pids), client: cpuSecondsOf([this.#pid]) };
     const { operations, seconds, p99Ms } = (await this.ask({ ...workload, ms })) as DriverResult;
-    const cpuMicros = (1e6 * (cpuSecondsOf(pids) - cpuSeconds)) / operations;
-    return { operationsPerSecond: operations / seconds, p99Ms, cpuMicros };
+    return {
+      operationsPerSecond: operations / seconds,
+      p99Ms,
+      cpuMicros: (1e6 * (cpuSecondsOf(pids) - before.nodes)) / operations,
+      clientCpuMicros: (1e6 * (cpuSecondsOf([this.#pid]) - before.client)) / operations,
+    };
   }
 }

@@ -5,12 +5,26 @@ import { parseChoices, parseCount } from '../settings.ts';
 export const workload = { nodes: 3, security: 'TLS', valueBytes: 128 } as const;
 
 const inFlightMax = 128;
-const defaultLoads = 'set,get,pipeline';
-const full = { rounds: 11, warmUpRounds: 2, warmUpMs: 200, measuredMs: 1500, keys: 100_000 };
-const quick = { rounds: 1, warmUpRounds: 0, warmUpMs: 200, measuredMs: 500, keys: 2000 };
+const defaultLoads = 'set,get,pipeline,lone-set';
+const full = {
+  clusters: 3,
+  rounds: 4,
+  warmUpRounds: 2,
+  warmUpMs: 200,
+  measuredMs: 1500,
+  keys: 100_000,
+};
+const quick = {
+  clusters: 1,
+  rounds: 1,
+  warmUpRounds: 0,
+  warmUpMs: 200,
+  measuredMs: 500,
+  keys: 2000,
+};
 
 /** Each scenario of `npm run bench`, at its highest concurrency up to `inFlightMax`. */
-const loads: readonly Cell[] = cells
+const batchedLoads: readonly Cell[] = cells
   .filter(({ nodes, security }) => nodes === workload.nodes && security === workload.security)
   .filter(
     ({ valueBytes, inFlight }) => valueBytes === workload.valueBytes && inFlight <= inFlightMax,
@@ -18,7 +32,13 @@ const loads: readonly Cell[] = cells
   .filter((cell, _, all) =>
     all.every(({ scenario, inFlight }) => scenario !== cell.scenario || inFlight <= cell.inFlight),
   );
-const loadNames = loads.map(({ scenario }) => scenario);
+
+const loads: ReadonlyMap<string, Cell> = new Map([
+  ...batchedLoads.map((cell) => [cell.scenario, cell] as const),
+  // One write per log entry, which shows the cost of the entry itself.
+  ['lone-set', { ...workload, scenario: 'set', inFlight: 1 }],
+]);
+const loadNames = [...loads.keys()];
 
 export interface CompareSettings extends Readonly<typeof full> {
   readonly revision: string;
@@ -31,7 +51,8 @@ Reports the working tree's server CPU per operation relative to COMMIT, loading 
   COMMIT        any git revision, such as HEAD~1 or main; HEAD on a clean tree shows the noise
   --only NAMES  comma-separated loads (${defaultLoads}), out of:
                 ${loadNames.join(', ')}
-  --rounds N    measured rounds per load (${full.rounds})
+  --clusters N  clusters per build, one after the other (${full.clusters})
+  --rounds N    measured rounds per load and cluster (${full.rounds})
   --clients     keep the Clients view of mokv top open on the working tree's cluster
   --quick       one short round with few keys, as a smoke test
 `;
@@ -42,7 +63,7 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
   const flag = { type: 'boolean' } as const;
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { only: text, rounds: text, clients: flag, quick: flag, help: flag },
+    options: { only: text, clusters: text, rounds: text, clients: flag, quick: flag, help: flag },
     allowPositionals: true,
   });
   if (values.help) return undefined;
@@ -55,7 +76,8 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
     ...base,
     revision,
     observesClients: values.clients === true,
+    clusters: parseCount('--clusters', values.clusters ?? `${base.clusters}`),
     rounds: parseCount('--rounds', values.rounds ?? `${base.rounds}`),
-    loads: loads.filter(({ scenario }) => names.includes(scenario)),
+    loads: names.flatMap((name) => loads.get(name) ?? []),
   };
 }

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../src/api/gen/etcd.js';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
@@ -7,7 +6,7 @@ import { within } from '../../../src/shared/async/within.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
 import { until } from '../../support/poll.ts';
 import type { Target } from '../load/plan.ts';
-import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
+import { cpuSecondsOf, percentOfCore, residentBytesOf } from '../load/process-cpu.ts';
 import { clientv3Program } from '../systems/clientv3-program.ts';
 import { type EtcdCall, withEtcdApi } from '../systems/etcd-api.ts';
 import type { NodeProgram } from '../systems/node-program.ts';
@@ -137,10 +136,8 @@ function startClients(run: Run, figure: 'login' | 'join'): Promise<void> {
   });
 }
 
-async function percentAtRest({ system, restMs }: Run): Promise<number> {
-  const before = cpuSecondsOf(pidsOf(system));
-  const seconds = (await msOf(() => delay(restMs))) / 1000;
-  return (100 * (cpuSecondsOf(pidsOf(system)) - before)) / seconds;
+function percentAtRest({ system, restMs }: Run): Promise<number> {
+  return percentOfCore(pidsOf(system), restMs);
 }
 
 async function killLeader(run: Run): Promise<void> {

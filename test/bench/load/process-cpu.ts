@@ -11,6 +11,13 @@ export function cpuSecondsOf(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + ticksOf(`${pid}`, ['userTicks', 'systemTicks']), 0);
 }
 
+/** Watches the processes for `ms`, and returns their combined CPU usage. */
+export async function percentOfCore(pids: readonly number[], ms: number): Promise<number> {
+  const before = { seconds: cpuSecondsOf(pids), ms: performance.now() };
+  await delay(ms);
+  return (1e5 * (cpuSecondsOf(pids) - before.seconds)) / (performance.now() - before.ms);
+}
+
 /** CPU seconds used by child processes that have exited. */
 export function cpuSecondsOfEndedChildren(): number {
   return ticksOf('self', ['childrenUserTicks', 'childrenSystemTicks']);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
-import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
+import { percentOfCore, residentBytesOf } from '../load/process-cpu.ts';
 import { NodeProgram } from '../systems/node-program.ts';
 import { type Contender, pidsOf, shapeText } from '../systems/system.ts';
 import type { IdleResult } from './results.ts';
@@ -32,11 +32,9 @@ export async function measureIdle(
 }
 
 async function watch(title: string, pids: readonly number[], ms: number): Promise<IdleResult> {
-  const before = cpuSecondsOf(pids);
-  await delay(ms);
   return {
     title,
-    coreShare: ((cpuSecondsOf(pids) - before) * 1000) / ms / pids.length,
+    coreShare: (await percentOfCore(pids, ms)) / 100 / pids.length,
     residentBytes: residentBytesOf(pids) / pids.length,
     anonymousBytes: residentBytesOf(pids, 'RssAnon') / pids.length,
   };
