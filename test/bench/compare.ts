@@ -9,11 +9,12 @@ import { orUsageError } from '../support/usage-error.ts';
 import { computeCost, formatComparisons, type Round } from './compare/costs.ts';
 import { type CompareSettings, parseSettings, usage, workload } from './compare/settings.ts';
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
+import { pinToOneCore } from './load/process-cpu.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { countText } from './report/words.ts';
 import { clientFilesIn } from './systems/client-files.ts';
 import { startMokv } from './systems/mokv-system.ts';
-import { type System, shapeText, stopSystem } from './systems/system.ts';
+import { pidsOf, type System, shapeText, stopSystem } from './systems/system.ts';
 
 /** The paths of mokv.js in both builds. `parent` is the scratch directory. */
 type Builds = Readonly<Record<'parent' | 'commit' | 'own' | 'baseline', string>>;
@@ -109,6 +110,7 @@ function startBoth(
     const request = { ...workload, program, directory };
     const system = await withContext(`cannot start ${name}`, startMokv(request));
     cleanup.defer(() => stopSystem(system));
+    pinToOneCore(pidsOf(system));
     if (settings.observesClients && program === own)
       cleanup.use(await observeClients(system, directory));
     return { name, generator: cleanup.use(new LoadGenerator(system)) };

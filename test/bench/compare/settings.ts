@@ -9,7 +9,7 @@ const defaultLoads = 'set,get,pipeline,lone-set';
 const full = {
   clusters: 3,
   rounds: 4,
-  warmUpRounds: 2,
+  warmUpRounds: 4,
   warmUpMs: 200,
   measuredMs: 1500,
   keys: 100_000,

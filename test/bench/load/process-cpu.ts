@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -61,4 +62,14 @@ export function residentBytesOf(
     const kib = line.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
     return sum + Number(kib) * 1024;
   }, 0);
+}
+
+/**
+ * Moves all threads of the processes to the first core that this process may use. The cores of a virtual machine can
+ * differ in speed by a third at any moment, so CPU times are only comparable on the same core.
+ */
+export function pinToOneCore(pids: readonly number[]): void {
+  const status = readFileSync('/proc/self/status', 'utf8');
+  const core = /^Cpus_allowed_list:\s*(\d+)/m.exec(status)?.[1] ?? '0';
+  for (const pid of pids) execFileSync('taskset', ['-apc', core, `${pid}`]);
 }
