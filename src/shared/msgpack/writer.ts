@@ -1,7 +1,8 @@
 import { InvariantViolation } from '../invariant.ts';
 
 const limits = {
-  initialBytes: 256,
+  /** Enough for an AppendEntries request with one small write. */
+  initialBytes: 512,
   /** Extra capacity when growing, so that short fields after a long one don't force another copy. */
   spareBytes: 256,
   /** Up to this length, copying byte by byte is faster than a call into the runtime. */

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { unshared } from '../../../shared/keys/byte-string.ts';
 import { decodePrefix, struct, uint } from '../../../shared/msgpack/codec.ts';
 import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
 import { ByteQueue } from '../../replica/transport/byte-queue.ts';
@@ -70,7 +71,7 @@ export class StreamFramer {
   push(chunk: Uint8Array): Buffer | undefined {
     this.#queue.push(chunk);
     if (this.#parsing.next().done !== true) return undefined;
-    return this.#queue.take(this.#offset);
+    return unshared(this.#queue.take(this.#offset));
   }
 
   *#parse(): Generator<void, void, void> {

@@ -1,4 +1,4 @@
-import { bufferOf, unshared } from '../../../shared/keys/byte-string.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 
 const limits = {
   capacityMin: 4096,
@@ -39,12 +39,12 @@ export class ByteQueue {
     return this.#chunk ?? this.#memory.subarray(this.#start, this.#end);
   }
 
-  /** Removes the first `count` bytes and returns them in a buffer of their own. */
+  /** Removes the first `count` bytes and returns them. Later pushes do not overwrite them. */
   take(count: number): Buffer {
     const chunk = this.#chunk;
     if (chunk?.length === count) {
       this.#chunk = undefined;
-      return unshared(chunk);
+      return chunk;
     }
     this.#store();
     const taken = Buffer.allocUnsafeSlow(count);

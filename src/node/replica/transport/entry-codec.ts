@@ -1,5 +1,6 @@
 import { decodeClusterIdentity } from '../../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { type Entry, type EntryType, entryTypes, noBytes } from '../../raft/entry.ts';
 import { decodeConfiguration } from '../../raft/membership/configuration.ts';
 import type { AppendEntries } from '../../raft/messages.ts';
@@ -82,10 +83,9 @@ const nanosecondsMax = 999_999_999;
  * the msgpack timestamps of 4, 8 and 12 bytes that Vault and Nomad write.
  */
 export function normalizeAppendedAt(bytes: Uint8Array): Uint8Array {
-  const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  if (bytes.length === 0) return noBytes;
+  const view = bufferOf(bytes);
   switch (bytes.length) {
-    case 0:
-      return noBytes;
     case 4:
       return goTime(BigInt(view.readUInt32BE(0)), 0);
     case 8: {

@@ -1,3 +1,4 @@
+import { unshared } from '../../../shared/keys/byte-string.ts';
 import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { invalidMessageError, rpcTypes } from './rpc-records.ts';
@@ -47,7 +48,8 @@ export class RequestParser {
       return undefined;
     }
     this.#scanned = 0;
-    return this.#queue.take(end);
+    // The log keeps views of a request's entries.
+    return unshared(this.#queue.take(end));
   }
 
   /** Returns up to `count` bytes of the snapshot that follows the last request. */
