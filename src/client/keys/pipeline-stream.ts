@@ -25,6 +25,11 @@ const limits = {
   messageOperationsMax: 512,
   /** Operations larger than this are sent in their own message. */
   messageBytesMax: 1024 * 1024,
+  /**
+   * Age at which a stream is replaced between two messages. A server checks credentials when a call starts, and aborts
+   * it 2 s after they become invalid, which would leave a write's outcome unknown.
+   */
+  ageMsMax: 250,
 } as const;
 
 /** Idle time after which a stream is closed. An open stream keeps the process alive, and a new one costs one call. */
@@ -71,7 +76,8 @@ export class PipelineStream {
   #isClosed = false;
   #isFull = false;
   #nextId = 1;
-  #lastResponseAt = performance.now();
+  readonly #openedAt = performance.now();
+  #lastResponseAt = this.#openedAt;
 
   constructor(connection: Connection, options: StreamOptions) {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -97,11 +103,7 @@ export class PipelineStream {
 
   /** Sends queued jobs up to the in-flight limit. */
   send(): void {
-    // If this stream goes through a follower and the leader has become reachable, close the stream so that the next one
-    // connects to the leader directly.
-    if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
-      this.#close(this.#rejection);
-    }
+    if (this.#inFlight.size === 0 && this.#needsReplacing()) this.#close(this.#rejection);
     while (!this.#isClosed && !this.#isFull && this.#rejection === undefined) {
       const jobs = this.#nextJobs();
       if (jobs.length === 0) return;
@@ -110,6 +112,12 @@ export class PipelineStream {
       });
     }
     if (this.#isFull) void this.#sendAfterDrain();
+  }
+
+  #needsReplacing(): boolean {
+    // This stream goes through a follower, but the leader has become reachable.
+    if (this.#forwarding?.forwards === false) return true;
+    return this.#options.queue.size > 0 && this.#lastResponseAt - this.#openedAt > limits.ageMsMax;
   }
 
   /** Dequeues the jobs for the next message. */

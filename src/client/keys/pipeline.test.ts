@@ -127,6 +127,18 @@ describe('sequential writes', () => {
     expect(callsOf(0).at(-1)).toBe('set');
   });
 
+  it('replace their stream often, so that the server rechecks their credentials', async () => {
+    const client = await connectedClient();
+    await setEach(client, 6);
+    context.server(0).behavior = () => {
+      vi.advanceTimersByTime(100);
+      return 'respond';
+    };
+    await setEach(client, 4);
+    expect(callsOf(0).filter((call) => call === 'pipeline')).toHaveLength(2);
+    expect(context.cluster.store.applied).toHaveLength(10);
+  });
+
   it('are applied once when the leader stops before responding', async () => {
     const client = await connectedClient();
     await setEach(client, 6);

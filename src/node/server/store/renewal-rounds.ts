@@ -33,7 +33,7 @@ export interface Renewal {
 /**
  * Briefly delays the renewals that clients send in the background, so that they share a read barrier and a log entry.
  * Otherwise each one costs an fsync on every node. A renewal from another connection than the holder's, such as
- * `mokv lease renew`, does not wait.
+ * `mokv lease keep-alive --once`, does not wait.
  */
 export class RenewalRounds {
   /** The addresses of the connections that have renewed in this period. */
