@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Client } from '@grpc/grpc-js';
+import { getSubchannelPool } from '@grpc/grpc-js/build/src/subchannel-pool.js';
 import { campaign, connect, lock } from 'mokv';
 import { createSsl } from 'mokv/grpc-js';
 
@@ -67,6 +68,8 @@ const kinds: Readonly<Record<string, (id: number) => Promise<unknown>>> = {
     const client = openStub();
     await getWithStub(client);
     client.close();
+    // grpc-js does this only every 10 s, so unused connections would pile up in most batches and look like a leak.
+    getSubchannelPool(true).unrefUnusedSubchannels();
   },
   /** Leaks every resource, to show that the test notices. */
   async leak(id) {
