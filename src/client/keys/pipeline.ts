@@ -15,9 +15,8 @@ import {
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { KeyQueue } from './key-queue.ts';
-import { PipelineStream } from './pipeline-stream.ts';
+import { idleMs, PipelineStream } from './pipeline-stream.ts';
 import { JobSet, type KeyOperation, PipelinedJob } from './pipelined-job.ts';
-import { WriteStreak } from './write-streak.ts';
 import type { SentWrite, Writes } from './writes.ts';
 
 const limits = {
@@ -32,6 +31,8 @@ const limits = {
   busyMs: 200,
   /** How long to fall back to unary calls after reaching a server that does not support pipelining. */
   unsupportedMs: 30_000,
+  /** Commands and short scripts make fewer writes than this, and would not earn back the cost of a stream. */
+  streakWritesMin: 4,
 } as const;
 
 /**
@@ -269,6 +270,26 @@ export class Pipeline {
     return failure !== undefined && canResume(failure) && !isOutdated
       ? idleTimeoutError(failure, options)
       : new MokvError('DEADLINE_EXCEEDED', reason, { hint: timeoutHint() });
+  }
+}
+
+/** Counts writes that follow each other so closely that a stream would have stayed open between them. */
+class WriteStreak {
+  #writes = 0;
+  #lastMs = Number.NEGATIVE_INFINITY;
+
+  get isLong(): boolean {
+    return this.#writes >= limits.streakWritesMin && this.#isUnbroken;
+  }
+
+  get #isUnbroken(): boolean {
+    return performance.now() - this.#lastMs < idleMs;
+  }
+
+  /** Call when a write has been answered. */
+  extend(): void {
+    this.#writes = this.#isUnbroken ? this.#writes + 1 : 1;
+    this.#lastMs = performance.now();
   }
 }
 
