@@ -35,7 +35,7 @@ it.each([
 it.each([
   ['an early renewal', { remainingMs: 55_000 }],
   ['the first renewal under a new leader', { holder: undefined }],
-])('delays %s only in a crowd', (_, changes) => {
+])('delays %s only when many connections renew', (_, changes) => {
   expect(afterRenewalsOf(20).join(periodic('a', changes), 1000)).toBeUndefined();
   expect(afterRenewalsOf(500).join(periodic('a', changes), 1000)).toBeDefined();
 });

@@ -11,7 +11,7 @@ const limits = {
   /** With fewer renewing connections per period, a round would rarely hold a second renewal. */
   connectionsMin: 5,
   /** From this many renewing connections per period, renewals that are not periodic join the rounds too. */
-  crowdMin: 50,
+  busyConnectionsMin: 50,
   /** A renewal is periodic once this share of the TTL has passed. Client libraries renew after a third or a half. */
   elapsedShareMin: 0.25,
   /** A renewal does not wait if its lease or its call has less time left than this. */
@@ -64,6 +64,6 @@ export class RenewalRounds {
     if (Math.min(remainingMs, timeoutMs) < limits.leftMsMin) return false;
     if (holder !== undefined && holder !== peer) return false;
     const isPeriodic = holder === peer && ttlMs - remainingMs >= limits.elapsedShareMin * ttlMs;
-    return this.#connections >= (isPeriodic ? limits.connectionsMin : limits.crowdMin);
+    return this.#connections >= (isPeriodic ? limits.connectionsMin : limits.busyConnectionsMin);
   }
 }
