@@ -11,6 +11,7 @@ import {
 } from 'rolldown';
 import { inkWithoutAwait } from './ink-without-await.ts';
 import { transform } from './transform.ts';
+import { withoutPrivateNames } from './without-private-names.ts';
 import { withoutUnused } from './without-unused.ts';
 
 /**
@@ -50,7 +51,7 @@ const input = {
  * create the cache only before the module runs (see src/cli/bundle/code-cache.ts).
  */
 async function bundleCommands(): Promise<RolldownOutput> {
-  const plugins = [withoutUnused, builtinsOnDemand, inkWithoutAwait];
+  const plugins = [withoutUnused, withoutPrivateNames, builtinsOnDemand, inkWithoutAwait];
   const bundle = await rolldown({ ...input, input: 'src/cli/process-host.ts', plugins });
   return bundle.write({
     dir: 'dist',
