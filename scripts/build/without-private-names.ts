@@ -11,7 +11,7 @@ export const withoutPrivateNames: Plugin = {
   name: 'without-private-names',
   transform: {
     filter: {
-      id: /\/src\/(node\/(kv|raft|replica|runtime|server|storage)|shared\/msgpack)\/.*\.ts$/,
+      id: /\/src\/(node\/(kv|observability|raft|replica|runtime|server|storage)|shared\/msgpack)\/.*\.ts$/,
     },
     handler: renamePrivateNames,
   },
