@@ -26,7 +26,7 @@ it('keeps the private fields of a class and its subclass apart', () => {
 });
 
 it.each([
-  ['class A { #a; static is(x) { return #a in x; } }', '"#a in"'],
+  ['class A { #a; static is(x) { return #a in x; } }', '"#name in"'],
   ['class A { #a; b = class extends A { #a; }; }', 'nested classes'],
 ])('fails the build if renaming could change what %s means', (source, cause) => {
   expect(() => renamePrivateNames(source)).toThrow(cause);

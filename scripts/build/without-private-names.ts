@@ -31,8 +31,8 @@ export function renamePrivateNames(source: string): string {
     ClassExpression: enter,
     'ClassDeclaration:exit': exit,
     'ClassExpression:exit': exit,
-    BinaryExpression({ left }) {
-      if (left.type === 'PrivateIdentifier') throw new Error(`"#${left.name} in" is not supported`);
+    BinaryExpression({ left }: { readonly left: { readonly type: string } }) {
+      if (left.type === 'PrivateIdentifier') throw new Error('"#name in" is not supported');
     },
     PrivateIdentifier({ start }) {
       if (!isSubclass[0]) characters[start] = '$';
