@@ -72,6 +72,8 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
   readonly awaitsLog?: (request: Request) => boolean;
   /** Rewrites the leader's response before this node relays it to the client. */
   readonly relay?: (response: Buffer) => MessageParts;
+  /** Replaces the method's serializer. Encoding in `handle` instead would cost another promise per call. */
+  readonly encode?: (response: Response) => MessageParts;
   handle(request: Request, call: ServedCall): Promise<Response | MessageParts> | Response;
 }
 
@@ -251,6 +253,7 @@ function servedUnary<Request, Response>(
 ) {
   const { method, requires, onLeader, isIdempotent, awaitsLog, relay, handle } = rpc;
   const codec = codecOf(method);
+  const encode = rpc.encode ?? ((response: Response): MessageParts => [codec.serialize(response)]);
   return {
     gate: interceptor,
     path: method.path,
@@ -261,6 +264,7 @@ function servedUnary<Request, Response>(
     awaitsLog,
     relay,
     handle,
+    encode,
     audit,
   };
 }
@@ -285,7 +289,7 @@ async function serveUnary<Request, Response>(
   try {
     const request = context.admit(rpc.requires, received, isTooSlowForReads);
     const response = await rpc.handle(request, context);
-    call.sendOnly(Array.isArray(response) ? response : [codec.serialize(response)]);
+    call.sendOnly(Array.isArray(response) ? response : rpc.encode(response));
     context.succeeded();
     audit?.(context, received, { response });
   } catch (error) {

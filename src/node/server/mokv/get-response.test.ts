@@ -35,9 +35,10 @@ const item = fc.record({
   leaseId: fc.oneof(fc.constant(0), number),
 });
 
-function expectGeneratedMessage(key: string, found: Found): void {
+function expectGeneratedMessage(key: string, read: Omit<Found, 'key'>): void {
+  const found = { ...read, key: byteStringOfText(key) };
   const { responseSerialize, responseDeserialize } = kvService.get;
-  const encoded = Buffer.concat(encodeGetResponse(byteStringOfText(key), found, clock));
+  const encoded = Buffer.concat(encodeGetResponse(found, clock));
   // Encoding again puts the fields in the generated order.
   expect(responseSerialize(responseDeserialize(encoded)).toString('hex')).toBe(
     responseSerialize(toGetResponse({ key }, found, clock)).toString('hex'),
@@ -69,6 +70,6 @@ it.each([
 it('does not copy a long value', () => {
   const value = Buffer.alloc(4096);
   const numbers = { createRevision: 1, modRevision: 1, version: 1, expiresAtMs: 0, leaseId: 0 };
-  const found = { item: { ...numbers, value }, revision: 1 };
-  expect(encodeGetResponse('k' as ByteString, found, clock).at(-1)).toBe(value);
+  const found = { key: 'k' as ByteString, item: { ...numbers, value }, revision: 1 };
+  expect(encodeGetResponse(found, clock).at(-1)).toBe(value);
 });

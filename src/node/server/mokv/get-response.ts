@@ -32,8 +32,7 @@ const overheadBytes = 96;
  * field. Avoiding that saves about 7% of a Get's CPU time for a 128 B value, and 13% for a 4 KiB value.
  */
 export function encodeGetResponse(
-  key: ByteString,
-  { item, revision, ageMs }: Found,
+  { key, item, revision, ageMs }: Found,
   clock: StoreClock,
 ): MessageParts {
   const { value, expiresAtMs, leaseId, stamp } = item;

@@ -3,6 +3,7 @@ import { kvService } from '../../../api/services.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { namedRange, readAccessOf } from '../store/key-access.ts';
+import type { Found } from '../store/store-reads.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { encodeGetResponse } from './get-response.ts';
 import { operationRules, writeRpc } from './key-rpc.ts';
@@ -15,17 +16,13 @@ export function kvRpcs(store: StoreService): Rpc[] {
   const { node } = store;
   const allKeys = namedRange({});
   return [
-    unary({
+    unary<api.GetRequest, Found>({
       method: kvService.get,
       onLeader: 'ifNeeded',
       awaitsLog: isPlainRead,
       ...operationRules(({ key }: api.GetRequest) => ({ type: 'get', key: toStoreKey(key) })),
-      handle: (request, call) => {
-        const key = toStoreKey(request.key);
-        return store
-          .get(call, key, toConsistency(request))
-          .then((found) => encodeGetResponse(key, found, node));
-      },
+      handle: (request, call) => store.get(call, toStoreKey(request.key), toConsistency(request)),
+      encode: (found) => encodeGetResponse(found, node),
     }),
     writeRpc(store, kvService.set, toSetWrite, toSetResponse),
     writeRpc(store, kvService.delete, toDeleteWrite, toDeleteResponse),

@@ -22,7 +22,7 @@ interface KeyRequest {
 
 export function toGetResponse(
   { key }: KeyRequest,
-  { item, revision, ageMs }: Found,
+  { item, revision, ageMs }: Omit<Found, 'key'>,
   clock: StoreClock,
 ): api.IGetResponse {
   const response: api.IGetResponse = itemMessage(key ?? '', item, clock);

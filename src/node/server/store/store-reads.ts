@@ -36,6 +36,7 @@ export interface Consistency {
 }
 
 export interface Found extends Age {
+  readonly key: ByteString;
   readonly item: Item;
   /** The revision of the store that was read. */
   readonly revision: number;
@@ -330,7 +331,7 @@ function lookUpIn(view: KeysView, key: ByteString): LookupResult {
 /** @throws NOT_FOUND if the key does not exist */
 function requireItem(key: ByteString, { item, revision }: LookupResult): Found {
   if (item === undefined) throw keyNotFound(textOf(key), revision);
-  return { item, revision };
+  return { key, item, revision };
 }
 
 function expiryTimeoutError(): MokvError {
