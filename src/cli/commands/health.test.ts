@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
@@ -96,6 +96,26 @@ it('--all checks every node, including unreachable ones', async () => {
       },
     ],
   });
+});
+
+it('--all does not call a node unreachable that answered its check', async () => {
+  const follower = await new FakeServer({ home }).start();
+  onTestFinished(() => follower.stop());
+  follower.status = { nodeId: 'n2', role: 'follower', leaderId: 'n1', ready: true };
+  // The first call is the health check, and the second is the assessment's.
+  let calls = 0;
+  follower.behavior = (method) => (/status/i.test(method) && ++calls > 1 ? 'hang' : 'respond');
+  server.status = {
+    ...server.status,
+    peers: [{ id: 'n2', lastContactMs: 10 }],
+    servers: [
+      { id: 'n1', addr: server.endpoint, voter: true },
+      { id: 'n2', addr: follower.endpoint, voter: true },
+    ],
+  };
+  const { exit, stderr } = await mokv('health --all');
+  expect({ exit, calls }).toEqual({ exit: 0, calls: 2 });
+  expect(stderr).not.toContain('not from this client');
 });
 
 it('does not report a denied request as unhealthy', async () => {

@@ -110,6 +110,8 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
   }
   if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
   for (const id of assessment ? unreachableFromClient(assessment) : []) {
+    // The health check waits longer than the assessment does.
+    if (healths.some((health) => health.id === id && health.live)) continue;
     await printNote(run, `${id} is reachable from the leader, but not from this client`);
   }
   if (unhealthy.length === 0) return;

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { nodes, viewOf } from '../../../test/support/client/example-view.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { assess } from '../health/assess.ts';
+import { unreachableFromClient } from '../health/cluster-view.ts';
 import { fetchClusterView } from './fetch-cluster-view.ts';
 
 const view = viewOf({ nodes: { ...nodes, n3: { nodeId: 'n3', notReadyReason: 'replaying' } } });
@@ -26,5 +27,32 @@ it.each([
       { timeoutMs },
     );
     expect(assess(gathered).members[2]).toMatchObject({ id: 'n3', state });
+  },
+);
+
+it.each([
+  ['is slow to connect to', 'DEADLINE_EXCEEDED', 1, []],
+  ['never gets a response from', 'DEADLINE_EXCEEDED', 2, ['n2', 'n3']],
+  ['is refused by', 'UNAVAILABLE', 1, ['n2', 'n3']],
+])(
+  'reports whether a client that %s the followers can reach them',
+  async (_, code, failures, ids) => {
+    const attempts = [];
+    const cluster = {
+      status: async () => view.status,
+      leaderStatus: timeOut,
+      statusAt: async (address) => {
+        const { id } = view.status.servers.find(({ addr }) => addr === address);
+        attempts.push(id);
+        if (attempts.filter((one) => one === id).length > failures) return view.nodes.get(id);
+        throw new MokvError(code, 'no answer');
+      },
+      relayedStatus: async (id) => view.nodes.get(id),
+    };
+    const gathered = await fetchClusterView(
+      { cluster, gossip: { members: timeOut } },
+      { timeoutMs: 60_000 },
+    );
+    expect(unreachableFromClient(gathered)).toEqual(ids);
   },
 );

@@ -92,12 +92,13 @@ export async function fetchClusterView(
     // Server discovery closes connections to nodes that are not members yet, even while they are being opened.
     if (failure?.metadata.reason === droppedConnection) failure = await query();
     if (failure) failures.set(id, failure);
+    else failures.delete(id);
   };
   const queryThroughLeader = async (id: string): Promise<void> => {
     // Don't mark the member unresponsive if the caller's deadline shortened the timeout.
     const hasTime = Date.now() + scaleTimeout(contactMsMax, first) < deadline;
     const failure = await collect(id, cluster.relayedStatus(id, within(contactMsMax)));
-    if (hasTime && failure?.code === 'DEADLINE_EXCEEDED') unresponsive.push(id);
+    if (hasTime && isTimeout(failure)) unresponsive.push(id);
   };
 
   const [pool] = await Promise.all([
@@ -114,6 +115,14 @@ export async function fetchClusterView(
     .map(({ id }) => id ?? '')
     .filter((id) => !nodes.has(id) && meetsLevel('inContact', stateAtLeader(status, id)));
   await Promise.all(missing.map(queryThroughLeader));
+  // A member that answered through the leader is not hung. Try again, since a distant client is slow to connect.
+  const slow = missing.filter((id) => nodes.has(id) && isTimeout(failures.get(id)));
+  for (const id of slow) queried.delete(id);
+  await Promise.all(status.servers.map(queryDirectly));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
   return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };
+}
+
+function isTimeout(failure: MokvError | undefined): boolean {
+  return failure?.code === 'DEADLINE_EXCEEDED';
 }
