@@ -44,11 +44,7 @@ public class PasswordClient {
         .sslContext(tls -> tls.trustManager(new File(args[1])))
         .build();
     kv = client.getKVClient();
-    long last = putConcurrently("start");
-    client.getWatchClient().watch(
-        bytes(PREFIX + 0),
-        WatchOption.builder().withRevision(last + 1).build(),
-        response -> response.getEvents().forEach(event -> watched.add(event.getKeyValue().getValue())));
+    watchFrom(client, putConcurrently("start") + 1);
 
     ask("restart the leader");
     awaitService();
@@ -63,6 +59,19 @@ public class PasswordClient {
     // jetcd does not log in again for a watch.
     ask("invalidate the login");
     putConcurrently("login");
+  }
+
+  static void watchFrom(Client client, long revision) {
+    client.getWatchClient().watch(
+        bytes(PREFIX + 0),
+        WatchOption.builder().withRevision(revision).build(),
+        response -> response.getEvents().forEach(event -> watched.add(event.getKeyValue().getValue())),
+        error -> {
+          System.err.println("the watch failed: " + error);
+          // If grpc-java writes to the socket of a node that was just killed, it reports UNKNOWN, which jetcd does not
+          // retry. jetcd must recover from any other error by itself.
+          if ("channel closed".equals(error.getMessage())) watchFrom(client, revision);
+        });
   }
 
   /** Allows no failure, and returns the revision after the last put. */
