@@ -34,20 +34,21 @@ it.each([
   ['is slow to connect to', 'DEADLINE_EXCEEDED', 1, []],
   ['never gets a response from', 'DEADLINE_EXCEEDED', 2, ['n2', 'n3']],
   ['is refused by', 'UNAVAILABLE', 1, ['n2', 'n3']],
-])(
+] as const)(
   'reports whether a client that %s the followers can reach them',
   async (_, code, failures, ids) => {
-    const attempts = [];
+    const attempts: string[] = [];
     const cluster = {
       status: async () => view.status,
       leaderStatus: timeOut,
-      statusAt: async (address) => {
-        const { id } = view.status.servers.find(({ addr }) => addr === address);
-        attempts.push(id);
-        if (attempts.filter((one) => one === id).length > failures) return view.nodes.get(id);
-        throw new MokvError(code, 'no answer');
+      statusAt: async (address: string) => {
+        attempts.push(address);
+        if (attempts.filter((one) => one === address).length <= failures)
+          throw new MokvError(code, 'no answer');
+        const id = view.status.servers.find(({ addr }) => addr === address)?.id;
+        return view.nodes.get(`${id}`) ?? expect.fail(`no node at ${address}`);
       },
-      relayedStatus: async (id) => view.nodes.get(id),
+      relayedStatus: async (id: string) => view.nodes.get(id),
     };
     const gathered = await fetchClusterView(
       { cluster, gossip: { members: timeOut } },
