@@ -35,7 +35,7 @@ describe('a frame', () => {
         }
         if (columns < 40 || rows < 18 || state.ui.dialog !== undefined) return;
         // Check that no pane displaced another or overwrote a border.
-        expect(lines.join('\n')).toMatch(/^[╭┏+#]. \[(1] Nodes|9] Clients).*^[╭┏+#]. Console/ms);
+        expect(lines.join('\n')).toMatch(expectedPanes(state));
         for (const line of lines.slice(2, -1)) expect(line).toMatch(/^[╭│╰┏┃┗+|#].*[╮│╯┓┃┛+|#]$/u);
       }),
       { numRuns: scaledRuns(60) },
@@ -207,4 +207,11 @@ const anySituation: fc.Arbitrary<DashboardState> = fc
 
 function fail(): never {
   throw new Error('the example has nodes');
+}
+
+/** On a small screen, the Clients view hides the nodes, and the editor can in turn replace that view. */
+function expectedPanes({ ui }: DashboardState): RegExp {
+  return ui.view === 'clients'
+    ? /^[╭┏+#]. (\[1] Nodes|\[9] Clients|Editing).*^[╭┏+#]. Console/ms
+    : /^[╭┏+#]. \[1] Nodes.*^[╭┏+#]. Console/ms;
 }
