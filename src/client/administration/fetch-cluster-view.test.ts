@@ -57,3 +57,25 @@ it.each([
     expect(unreachableFromClient(gathered)).toEqual(ids);
   },
 );
+
+it('retries a slow member that already answered through a load balancer', async () => {
+  const follower = viewOf({ status: { ...nodes.n1, nodeId: 'n2', role: 'follower' } });
+  const attempted = new Set<string>();
+  const nodeOf = (id: unknown) => view.nodes.get(`${id}`) ?? expect.fail(`no node ${id}`);
+  const cluster = {
+    status: async () => follower.status,
+    leaderStatus: async () => view.status,
+    statusAt: async (address: string) => {
+      if (attempted.has(address))
+        return nodeOf(view.status.servers.find(({ addr }) => addr === address)?.id);
+      attempted.add(address);
+      return timeOut();
+    },
+    relayedStatus: async (id: string) => nodeOf(id),
+  };
+  const gathered = await fetchClusterView(
+    { cluster, gossip: { members: timeOut } },
+    { timeoutMs: 60_000 },
+  );
+  expect(unreachableFromClient(gathered)).toEqual([]);
+});

@@ -115,9 +115,8 @@ export async function fetchClusterView(
     .map(({ id }) => id ?? '')
     .filter((id) => !nodes.has(id) && meetsLevel('inContact', stateAtLeader(status, id)));
   await Promise.all(missing.map(queryThroughLeader));
-  // A member that answered through the leader is not hung. Try again, since a distant client is slow to connect.
-  const slow = missing.filter((id) => nodes.has(id) && isTimeout(failures.get(id)));
-  for (const id of slow) queried.delete(id);
+  // A member that answered by another route is not hung. Try again, since a distant client is slow to connect.
+  for (const [id, failure] of failures) if (nodes.has(id) && isTimeout(failure)) queried.delete(id);
   await Promise.all(status.servers.map(queryDirectly));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
   return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };
