@@ -1,15 +1,17 @@
-// Measures audit log overhead by alternating the same load between a node that audits every write and one that audits
-// none.
-//   node scripts/build.ts && node test/bench/audit.ts --rounds 15
+// The overhead of the audit log: node scripts/build.ts && node test/bench/audit.ts --help
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
 import type { Measured } from './load/plan.ts';
 import { scratchDirectory } from './measure/machine.ts';
 import { summarised } from './measure/results.ts';
+import { parseCounts } from './settings.ts';
 import { startMokv } from './systems/mokv-system.ts';
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '15' } } });
+const usage = `Alternates the same load between a node that audits every write and one that audits none.
+  --rounds N  rounds per measurement; the median is reported (15)
+`;
+
+const settings = parseCounts(usage, { rounds: 15 });
 const contents = { keys: 10_000, valueBytes: 128 };
 
 const directory = await scratchDirectory();
@@ -32,7 +34,7 @@ process.exit();
 
 async function compare(load: SystemLoad): Promise<void> {
   const measured = new Map([...generators.keys()].map((name): [string, Measured[]] => [name, []]));
-  for (let round = 0; round < Number(values.rounds); round += 1) {
+  for (let round = 0; round < settings.rounds; round += 1) {
     for (const [name, generator] of generators) {
       measured.get(name)?.push(await generator.measure(load, 500, 1500));
     }

@@ -1,20 +1,17 @@
-// Measures the cost of interactive `mokv top` use on a three-node cluster with many keys and concurrent writes. Linux
-// only.
-//   node scripts/build.ts && node test/bench/dashboard.ts --keys 1000000 --minutes 10
+// The cost of interactive `mokv top` use: node scripts/build.ts && node test/bench/dashboard.ts --help
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { RealDashboard, startRealCluster } from '../support/tui/real-dashboard.ts';
+import { parseCounts } from './settings.ts';
 
 const limits = { writesPerSecond: 100, betweenKeysMs: 400, groups: 100 } as const;
 
-const { values } = parseArgs({
-  options: {
-    keys: { type: 'string', default: '1000000' },
-    minutes: { type: 'string', default: '10' },
-  },
-});
-const [keys, minutes] = [Number(values.keys), Number(values.minutes)];
+const usage = `Uses mokv top on three nodes with concurrent writes, and measures its latency, CPU and memory. Linux only.
+  --keys N     size of the store (1000000)
+  --minutes N  duration of active use (10)
+`;
+
+const { keys, minutes } = parseCounts(usage, { keys: 1_000_000, minutes: 10 });
 const keyOf = (at: number): string =>
   `g${`${at % limits.groups}`.padStart(2, '0')}/item-${`${at}`.padStart(7, '0')}`;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);

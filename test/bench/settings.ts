@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { orUsageError } from '../support/usage-error.ts';
 import { type SystemName, systemNames } from './load/plan.ts';
 import { type Cell, cells } from './measure/cells.ts';
 import type { MokvOptions } from './systems/mokv-system.ts';
@@ -119,4 +120,23 @@ export function parseCount(option: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`${option} must be a positive integer, got "${text}"`);
+}
+
+/** Parses the command line of a benchmark whose options are all counts. Exits on `--help` or invalid input. */
+export function parseCounts<Name extends string>(
+  usage: string,
+  defaults: Readonly<Record<Name, number>>,
+): Record<Name, number> {
+  if (process.argv.includes('--help')) {
+    process.stdout.write(usage);
+    process.exit();
+  }
+  return orUsageError(() => {
+    const options = Object.fromEntries(
+      Object.keys(defaults).map((name) => [name, { type: 'string' } as const]),
+    );
+    const given = Object.entries(parseArgs({ options }).values);
+    const counts = given.map(([name, text]) => [name, parseCount(`--${name}`, `${text}`)]);
+    return { ...defaults, ...Object.fromEntries(counts) };
+  });
 }

@@ -1,4 +1,4 @@
-// Measures one corruption check with 100-byte values: node test/bench/verification.ts [KEYS]
+// The cost of the corruption checks: node test/bench/verification.ts --help
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
@@ -18,6 +18,11 @@ import {
   snapshotMeta,
 } from '../support/data-directory.ts';
 import { applyBatches } from '../support/kv/store-model.ts';
+import { parseCounts } from './settings.ts';
+
+const usage = `Times one data comparison and one file check of a store with 100-byte values.
+  --keys N  size of the store (1000000)
+`;
 
 async function measure(what: string, work: () => Promise<unknown>): Promise<void> {
   const delays = monitorEventLoopDelay({ resolution: 5 });
@@ -34,7 +39,7 @@ async function measure(what: string, work: () => Promise<unknown>): Promise<void
   process.stdout.write(`${what}: ${JSON.stringify(figures)}\n`);
 }
 
-const keys = Number(process.argv[2] ?? 1_000_000);
+const { keys } = parseCounts(usage, { keys: 1_000_000 });
 const store = new Store();
 const value = Buffer.alloc(100, 'v');
 while (store.keys < keys) {
