@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { keysService } from '../../../api/services.ts';
-import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
@@ -171,7 +170,7 @@ async function keepAlive(
   requests: AsyncIterable<pb.LeaseKeepAliveRequest>,
   stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
 ): Promise<void> {
-  const failed = Promise.withResolvers<never>();
+  const ended = Promise.withResolvers<void>();
   const renewals = new SharedRenewals((id) => renew(context, call, id));
   const respondToAll = async (): Promise<void> => {
     let responded = Promise.resolve();
@@ -181,13 +180,14 @@ async function keepAlive(
         stream.write({ header: context.member.header(), ID, TTL }, responseBytes);
         return stream.drained();
       });
-      responded.catch(failed.reject);
+      responded.catch(ended.reject);
       count += 1;
       if (count % limits.renewalsMax === 0) await responded;
     }
     await responded;
   };
-  await race(respondToAll(), failed.promise);
+  respondToAll().then(ended.resolve, ended.reject);
+  await ended.promise;
 }
 
 const responseBytes = 64;

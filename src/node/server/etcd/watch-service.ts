@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { race } from '../../../shared/async/abort.ts';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isEmpty } from '../../kv/key-range.ts';
@@ -86,8 +85,9 @@ class WatchStream {
     using _ticks = ticker.add(() => this.#tick());
     this.#stream.beforeTerminate(() => this.#sendFinalProgress());
     this.#serve(requests).catch(this.#ended.reject);
+    void this.#stream.whenCancelled().then(this.#ended.resolve);
     try {
-      await race(this.#ended.promise, this.#stream.whenCancelled());
+      await this.#ended.promise;
     } finally {
       this.#isEnded = true;
       for (const open of this.#open.values()) this.#close(open);

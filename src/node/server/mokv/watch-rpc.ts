@@ -109,8 +109,9 @@ export class WatchCall implements WatchEncoder {
       );
     }
     this.#scheduleProgress(this.#progressMs);
+    void this.#stream.whenCancelled().then(this.#ended.resolve);
     try {
-      await race(this.#ended.promise, this.#stream.whenCancelled());
+      await this.#ended.promise;
     } finally {
       clearTimeout(this.#progress);
       this.#watch = undefined;

@@ -1,5 +1,4 @@
 import type { mokv } from '../../../../api/gen/messages.js';
-import { race } from '../../../../shared/async/abort.ts';
 import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
@@ -38,15 +37,16 @@ export async function runPipeline(
   exchange: Exchange,
 ): Promise<void> {
   const { stream, call } = exchange;
-  const fatal = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(createExecutor(fatal.reject), node.pacer, stream);
+  // An internal error fails the call immediately, even if the client is idle.
+  const ended = Promise.withResolvers<void>();
+  const pipeline = new Pipeline(createExecutor(ended.reject), node.pacer, stream);
   const heartbeat = setInterval(() => {
     const isQueued = call.memory.isWaiting && node.leader !== undefined;
     if (isQueued && call.clientRetries && stream.isReady) stream.write({ results: [] }, 0);
   }, limits.heartbeatMs);
+  submitAll(pipeline, exchange).then(ended.resolve, ended.reject);
   try {
-    // An internal error fails the call immediately, even if the client is idle.
-    await race(submitAll(pipeline, exchange), fatal.promise);
+    await ended.promise;
   } finally {
     clearInterval(heartbeat);
     pipeline.close();
