@@ -18,10 +18,11 @@ import {
   snapshotMeta,
 } from '../support/data-directory.ts';
 import { applyBatches } from '../support/kv/store-model.ts';
-import { parseCounts } from './settings.ts';
+import { orUsageError } from '../support/usage-error.ts';
+import { parseCount } from './settings.ts';
 
 const usage = `Times one data comparison and one file check of a store with 100-byte values.
-  --keys N  size of the store (1000000)
+  KEYS  size of the store (1000000)
 `;
 
 async function measure(what: string, work: () => Promise<unknown>): Promise<void> {
@@ -39,7 +40,11 @@ async function measure(what: string, work: () => Promise<unknown>): Promise<void
   process.stdout.write(`${what}: ${JSON.stringify(figures)}\n`);
 }
 
-const { keys } = parseCounts(usage, { keys: 1_000_000 });
+if (process.argv.includes('--help')) {
+  process.stdout.write(usage);
+  process.exit();
+}
+const keys = orUsageError(() => parseCount('KEYS', process.argv[2] ?? '1000000'));
 const store = new Store();
 const value = Buffer.alloc(100, 'v');
 while (store.keys < keys) {
