@@ -10,6 +10,7 @@ const versions: Readonly<Record<string, Version>> = {
   '1af3074': '0.2',
   c18bc58: '0.3',
   '20fae4b': '0.4',
+  '7bb0012': '0.5',
 };
 
 /** What the generator and the exceptions need to know about a release. */
