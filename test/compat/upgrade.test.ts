@@ -14,9 +14,9 @@ import { KeyLoad } from '../support/processes/key-load.ts';
 import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   hasReleased,
-  releasedCommits,
   releasedProgram,
   releasedSamples,
+  testedReleases,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
 import {
@@ -25,7 +25,7 @@ import {
   ManagedCluster,
 } from '../support/released/managed-cluster.ts';
 import { createUserState } from '../support/released/user-state.ts';
-import { seededRandom } from '../support/seeded-random.ts';
+import { seededRandom, testSeed } from '../support/seeded-random.ts';
 
 /** Number of graceful leader restarts on the old release, used as the baseline for write pauses. */
 const stopsOfLeader = 2;
@@ -42,7 +42,7 @@ const electionSpread = 2.5;
 /** Invitations and managed nodes came in 0.4.0. */
 const withoutInvitations = ['321f01d', '1af3074', 'c18bc58'];
 
-for (const commit of releasedCommits) {
+for (const commit of testedReleases) {
   const isThere = hasReleased(commit, `tests of the upgrade from ${commit}`);
   describe.runIf(isThere)(`a cluster of ${commit}`, () => {
     const released = buildForSuite(commit);
@@ -81,7 +81,7 @@ function upgradesFrom(commit: string, released: Release): void {
     );
     client = cluster.client({ timeoutMs: 30_000 });
     load = new KeyLoad(cluster, {
-      random: seededRandom(1),
+      random: seededRandom(testSeed + 1),
       callersPerClient: 2,
       timeoutMs: 30_000,
       pauseMs: 20,

@@ -17,18 +17,33 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { canRun } from '../prerequisites.ts';
+import { isFullRun } from '../run-length.ts';
 
 const execute = promisify(execFile);
 
 /** Contains one directory per released commit, with sample data written by that release. */
 export const releasedSamples = fileURLToPath(new URL('../../compat/released', import.meta.url));
 
+/** Oldest first. */
 export const releasedCommits: readonly string[] = readdirSync(releasedSamples, {
   withFileTypes: true,
-}).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
+})
+  .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
+  .sort((one, other) => versionOf(one).localeCompare(versionOf(other), 'en', { numeric: true }));
+
+/** The releases that tests build and run. The gate has two, so that it doesn't get slower with each release. */
+export const testedReleases: readonly string[] = releasedCommits.filter(
+  (_, at, { length }) => isFullRun || at === 0 || at === length - 1,
+);
+
+export function versionOf(commit: string): string {
+  return sampleFacts(commit).version;
+}
 
 /** Metadata about a release's sample data that cannot be read from the data itself. */
 export interface SampleFacts {
+  /** The release, such as 0.5.0. */
+  readonly version: string;
   /** The request ID used to set the key `once`. */
   readonly requestId: string;
   /** When leased keys expire in the backup, which stores expiry times instead of leases. */
