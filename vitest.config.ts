@@ -41,6 +41,7 @@ const oneProcess = {
     'resolve-source',
     'compare-buffers',
     'restore-option-names',
+    'seed-randomness',
     'share-compile-cache',
     'skip-fsync',
   ].map((name) => `test/support/setup/${name}.ts`),

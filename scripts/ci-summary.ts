@@ -7,7 +7,7 @@ import { type Step, summarize } from './ci/summary.ts';
 
 const [directory = '.'] = process.argv.slice(2);
 const steps = readFileSync(join(directory, 'steps'), 'utf8').trim().split('\n').map(readStep);
-const { lines, hasPassed } = summarize(steps);
+const { lines, hasPassed } = summarize(steps, process.env);
 process.stdout.write(`\n${lines.join('\n')}\n`);
 process.exitCode = hasPassed ? 0 : 1;
 

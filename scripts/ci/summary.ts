@@ -1,3 +1,4 @@
+import { relative } from 'node:path';
 import type { JsonAssertionResult, JsonTestResult } from 'vitest/node';
 
 /** The result of one step in .ci/run. */
@@ -24,7 +25,7 @@ const limits = { messageCharacters: 4000 } as const;
  * Builds the summary of a CI run. Lists every skipped and failed test again just before the totals, because often only
  * the end of a CI log is kept.
  */
-export function summarize(steps: readonly Step[]): Summary {
+export function summarize(steps: readonly Step[], env: NodeJS.ProcessEnv): Summary {
   const tests = steps.flatMap(({ files }) => files).flatMap((file) => file.assertionResults);
   const passed = tests.filter((test) => test.status === 'passed' && !wasRetried(test));
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed');
@@ -32,6 +33,7 @@ export function summarize(steps: readonly Step[]): Summary {
   const lines = [
     ...skipped.map(({ fullName }) => `SKIPPED ${fullName}`),
     ...failures,
+    ...listRepeatCommands(steps, env),
     steps.map(({ name, seconds }) => `${name} ${seconds} s`).join(', '),
     `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`,
   ];
@@ -63,6 +65,20 @@ function listFileFailures(file: JsonTestResult, lastOutput: string): string[] {
     });
   if (failures.length > 0 || status !== 'failed') return failures;
   return [`FAILED ${name}\n${shorten([message || lastOutput])}`];
+}
+
+/** Lists a command for each failed file, with the variables that select the run's seeds and cases. */
+function listRepeatCommands(steps: readonly Step[], env: NodeJS.ProcessEnv): string[] {
+  const settings = ['MOKV_TEST_SEED', 'MOKV_TEST_FULL'].flatMap((name) =>
+    env[name] === undefined ? [] : [`${name}=${env[name]}`],
+  );
+  const failed = steps
+    .flatMap(({ files }) => files)
+    .filter((file) => listFileFailures(file, '').length > 0)
+    .map(({ name }) => relative('.', name));
+  return [...new Set(failed)].map((file) =>
+    ['REPEAT', ...settings, 'npm run test:all --', file].join(' '),
+  );
 }
 
 /** Detects retries: Vitest keeps the errors from earlier attempts when a test finally passes. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../support/run-length.ts';
+import { testSeed } from '../support/seeded-random.ts';
 import { runWithStalls } from './stalling-pool.ts';
 
 describe('a gossip pool whose processes stall for up to 300 ms', () => {
@@ -7,7 +8,7 @@ describe('a gossip pool whose processes stall for up to 300 ms', () => {
   const hours = isLongRun ? 1 : 0.2;
 
   it.each(isLongRun ? [1, 2] : [1])(`marks no member as failed in ${hours} h, seed %i`, (seed) => {
-    const { failures, isConverged } = runWithStalls(seed, hours);
+    const { failures, isConverged } = runWithStalls(testSeed + seed, hours);
     expect(failures).toEqual([]);
     expect(isConverged).toBe(true);
   });

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -16,7 +17,8 @@ export function freePorts(count: number): Promise<number[]> {
 /** Reserves `count` consecutive free ports and returns the first. */
 export async function freePortRange(count: number): Promise<number> {
   for (;;) {
-    const first = range.first + Math.floor(Math.random() * (range.count - count));
+    // `Math.random` is seeded, so all workers would try the same ports.
+    const first = range.first + randomInt(range.count - count);
     const ports = Array.from({ length: count }, (_, at) => first + at);
     const taken = ports.map(async (port) => (await claim(port)) && isFree(port));
     if ((await Promise.all(taken)).every(Boolean)) return first;

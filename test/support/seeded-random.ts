@@ -1,5 +1,13 @@
 import type { Random } from '../../src/shared/random.ts';
 
+const { MOKV_TEST_SEED = '0' } = process.env;
+if (!/^\d{1,9}$/.test(MOKV_TEST_SEED)) {
+  throw new Error(`MOKV_TEST_SEED must be a number of 1 to 9 digits, got "${MOKV_TEST_SEED}"`);
+}
+
+/** The seed of the run, which tests add to their own seeds. It is 0 unless `.ci/run --full` or you set another. */
+export const testSeed = Number(MOKV_TEST_SEED);
+
 /** The sfc32 PRNG. A seed yields the same sequence on every platform. */
 export function seededRandom(seed: number): Random {
   let a = 0x9e3779b9;

@@ -182,7 +182,6 @@ describe('the parser of the configuration file', () => {
           names.map((key, at) => ({ key, value: values[at], line: at + 1 })),
         );
       }),
-      { seed: 1 },
     );
   });
 
@@ -210,7 +209,7 @@ describe('the parser of the configuration file', () => {
           expect(error).toMatchObject({ code: 'CONFIG' });
         }
       }),
-      { seed: 1, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });

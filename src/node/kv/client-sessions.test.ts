@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../test/support/seeded-random.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { ClientSessions, type RequestContext, type SessionsView } from './client-sessions.ts';
@@ -84,7 +84,7 @@ describe('cached responses', () => {
   });
 
   it('are evicted identically in a store built from a view', () => {
-    const random = seededRandom(1);
+    const random = seededRandom(testSeed + 1);
     const below = (end: number): number => Math.floor(random() * end);
     const original = smallSessions();
     for (let at = 0; at < 4125; at += 1) {

@@ -104,7 +104,7 @@ describe('a write that uses an overdue key', () => {
       };
       expect(keysOf(store)).toBe(keysOf(reference));
     });
-    fc.assert(property, { seed: 11, numRuns: scaledRuns(300) });
+    fc.assert(property, { numRuns: scaledRuns(300) });
   });
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { applyAt, newStore, restoreOf } from '../../../test/support/kv/past-model.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { isLongRun } from '../../../test/support/run-length.ts';
-import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../test/support/seeded-random.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from './commands/command.ts';
@@ -62,7 +62,7 @@ describe('a request ID with a number', () => {
   const seeds = isLongRun ? [1, 2, 3, 4] : [3];
 
   it.each(seeds)('applies exactly once in any order, across restarts, seed %d', (seed) => {
-    const random = seededRandom(seed);
+    const random = seededRandom(testSeed + seed);
     const answers = new Map<number, CommandOutcome | undefined>();
     let store = newStore();
     let next = 1;

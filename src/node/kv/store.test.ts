@@ -18,7 +18,7 @@ import {
   withSortedKeys,
 } from '../../../test/support/kv/store-model.ts';
 import { scaledRuns } from '../../../test/support/run-length.ts';
-import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../test/support/seeded-random.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { encodeBatch, encodeSingle } from './commands/command-codec.ts';
@@ -279,7 +279,7 @@ describe('a view', () => {
   });
 
   it('stays as it was while a tree of three levels grows, splits and shrinks', () => {
-    const random = seededRandom(7);
+    const random = seededRandom(testSeed + 7);
     const store = new Store();
     const held = new Map<ByteString, ByteString>();
     const views: [StoreView, unknown][] = [];

@@ -16,7 +16,7 @@ import {
   snapshotMeta,
   Writer,
 } from '../../../test/support/data-directory.ts';
-import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../test/support/seeded-random.ts';
 import { MokvError } from '../../shared/errors.ts';
 
 /** Files to corrupt. Each pattern selects the largest matching file in the data directory. */
@@ -213,7 +213,7 @@ async function rewrite(path: string, change: (bytes: Buffer) => Buffer): Promise
 }
 
 function withFlippedBit(bytes: Buffer, number: number): Buffer {
-  const random = seededRandom(number);
+  const random = seededRandom(testSeed + number);
   const slice = bytes.length / flips;
   const byte = Math.min(bytes.length - 1, Math.floor((number + random()) * slice));
   if (byte >= 0) bytes.writeUInt8(bytes.readUInt8(byte) ^ (1 << Math.floor(random() * 8)), byte);

@@ -32,7 +32,7 @@ it.each(Object.entries(encodings))('reads %s with any chunk boundaries', async (
       const chunks = starts.map((start, at) => bytes.subarray(start, starts[at + 1]));
       expect(await linesOf(chunks)).toEqual(lines);
     }),
-    { seed: 1, numRuns: 30 },
+    { numRuns: 30 },
   );
 });
 

@@ -137,7 +137,7 @@ it('parses every duration that mokv prints', () => {
     fc.property(durations, (ms) => {
       for (const format of formats) expect(format(durationToMs(format(ms)))).toBe(format(ms));
     }),
-    { seed: 1, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 
@@ -156,7 +156,6 @@ it.each(['UTC', 'America/St_Johns', 'Australia/Lord_Howe'])(
           { problem: expect.stringContaining(zoned) },
         ]);
       }),
-      { seed: 1 },
     );
   },
 );

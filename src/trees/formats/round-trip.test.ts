@@ -60,7 +60,7 @@ it.each([
 });
 
 describe('an export round-trips', () => {
-  const runs = { seed: 4096, numRuns: 500 };
+  const runs = { numRuns: 500 };
   const words = [
     '010',
     '1.10',

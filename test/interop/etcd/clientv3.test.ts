@@ -1,5 +1,4 @@
-// The scenarios and their assertions are in etcd/go/clientv3. To use a different random seed:
-//   SEED=7 npx vitest run --project etcd etcd-clientv3 -t random
+// The scenarios and their assertions are in etcd/go/clientv3.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -7,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { until } from '../../support/poll.ts';
+import { testSeed } from '../../support/seeded-random.ts';
 import {
   type Cluster,
   type ClusterNode,
@@ -75,7 +75,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   async function runScenario(scenario: string) {
     if (isDirty) await stopClusters().then(startClusters);
     isDirty = true;
-    const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${process.env.SEED ?? 1}`];
+    const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${testSeed + 1}`];
     const child = spawn(program, [...clientFlags(mokv), ...flags, scenario]);
     const ended = Promise.all([text(child.stderr), once(child, 'close')]);
     child.stdin.on('error', () => {}); // the program may exit during a fault

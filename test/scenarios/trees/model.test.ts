@@ -1,10 +1,10 @@
 // Random commands against a real node. For more seeds:
-//   SEED=100 SEEDS=50 npx vitest run --project long trees/model
+//   MOKV_TEST_SEED=100 SEEDS=50 npx vitest run --project long trees/model
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../support/cli/command-node.ts';
 import { isLongRun } from '../../support/run-length.ts';
-import { seededRandom } from '../../support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../support/seeded-random.ts';
 import {
   type Action,
   Actions,
@@ -29,10 +29,7 @@ beforeEach(() => {
 const node = nodeForEachTest({ sharesClient: true });
 const steps = isLongRun ? 40 : 16;
 const dayMs = 86_400_000;
-const seeds = Array.from(
-  { length: Number(process.env.SEEDS ?? 2) },
-  (_, at) => Number(process.env.SEED ?? 1) + at,
-);
+const seeds = Array.from({ length: Number(process.env.SEEDS ?? 2) }, (_, at) => testSeed + 1 + at);
 
 it.each(seeds)(
   'commands change exactly what was asked for, seed %i',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../../test/support/seeded-random.ts';
 import { byteStringOf, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { pack } from '../tree/packed-item.ts';
 import { Events, type PackedEvent } from './events.ts';
@@ -42,7 +42,7 @@ describe('recent changes', () => {
   });
 
   it('are returned unchanged at any size, including from a view created before their eviction', () => {
-    const random = seededRandom(1);
+    const random = seededRandom(testSeed + 1);
     const bytes = () => Math.floor(random() < 0.9 ? random() * 300 : 1900 + random() * 300);
     const partOf = (revision: number): PackedEvent => {
       const [event] = change(revision, bytes(), bytes()).events.parts as [PackedEvent];

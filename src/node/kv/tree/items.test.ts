@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
-import { seededRandom } from '../../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../../test/support/seeded-random.ts';
 import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
 import type { ItemEntry } from './item-range.ts';
@@ -102,7 +102,7 @@ describe('items', () => {
   });
 
   it.each([0.02, 0.5, 0.97, 1])('support removing a fraction %d of their keys', (share) => {
-    const random = seededRandom(1);
+    const random = seededRandom(testSeed + 1);
     const before = loaded(random);
     const after = { items: before.items.clone(), model: [...before.model] };
     const removed = removeKeys(after, () => random() < share);

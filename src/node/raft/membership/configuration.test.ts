@@ -49,7 +49,7 @@ describe('the configuration codec', () => {
     const property = fc.property(raftConfiguration, (configuration) => {
       expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual(configuration);
     });
-    fc.assert(property, { seed: 1 });
+    fc.assert(property);
   });
 
   it('rejects corrupt bytes with CORRUPT, or finds a valid configuration in them', () => {
@@ -63,7 +63,7 @@ describe('the configuration codec', () => {
         expect(error).toMatchObject({ code: 'CORRUPT' });
       }
     });
-    fc.assert(property, { seed: 1 });
+    fc.assert(property);
   });
 
   it.each([

@@ -147,7 +147,6 @@ describe('the policy parser', () => {
         );
         expect(parsePolicy(lines.join('\n'), 'f', model).rules).toEqual(rules);
       }),
-      { seed: 1 },
     );
   });
 
@@ -161,7 +160,7 @@ describe('the policy parser', () => {
           expect(error).toMatchObject({ code: 'CONFIG' });
         }
       }),
-      { seed: 1, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });

@@ -257,7 +257,7 @@ describe.each([
         socket.end();
         await closed;
       }),
-      { numRuns: scaledRuns(40), seed: 1 },
+      { numRuns: scaledRuns(40) },
     );
     expect(server.calls).not.toEqual([]);
     if (!hasToken) expect(server.node.revision).toBe(revision);

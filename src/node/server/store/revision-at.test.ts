@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { newStore, restoreOf, resultOf } from '../../../../test/support/kv/past-model.ts';
 import { raiseVersion } from '../../../../test/support/kv/store-model.ts';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
-import { seededRandom } from '../../../../test/support/seeded-random.ts';
+import { seededRandom, testSeed } from '../../../../test/support/seeded-random.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../../shared/errors.ts';
@@ -138,7 +138,7 @@ describe.each([
   });
 
   it('every time is correct or rejected after random errors', async () => {
-    const random = seededRandom(1);
+    const random = seededRandom(testSeed + 1);
     const error = () => (Math.floor(random() * 7) - 3) * (random() < 0.5 ? hourMs : 300_000);
     let resolved = 0;
     const runs = scaledRuns(60);

@@ -85,7 +85,7 @@ it('decides the same after any changes as a node that starts from the result', a
         expect(encodedSubjectsBytes(node.subjects)).toBe(encoded.finish().length);
       }
     }),
-    { seed: 1, numRuns: scaledRuns(100) },
+    { numRuns: scaledRuns(100) },
   );
 });
 
