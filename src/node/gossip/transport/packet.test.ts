@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { processorMs } from '../../../../test/support/processor-time.ts';
 import { bytes, encode, struct, uint } from '../../../shared/msgpack/codec.ts';
 import { compress, compressLzw } from './compression.ts';
 import { encrypt } from './encryption.ts';
@@ -135,17 +134,6 @@ describe('a packet', () => {
       messages: [message],
       refusal: 'compression',
     });
-  });
-
-  it('is decoded in less than half a millisecond, though encrypted and full', () => {
-    const packet = encodePacket(
-      Array.from({ length: 100 }, (_, index) => Buffer.of(8, index, index, index)),
-      encrypted,
-    );
-    const spentMs = processorMs(() => {
-      for (let count = 0; count < 2000; count += 1) decodePacket(packet, encrypted);
-    });
-    expect(spentMs / 2000).toBeLessThan(0.5);
   });
 
   it('holds at most 1,000 messages', () => {

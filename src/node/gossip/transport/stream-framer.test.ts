@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { pushPull } from '../../../../test/support/gossip/arbitrary-gossip.ts';
-import { processorMs } from '../../../../test/support/processor-time.ts';
+import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
 import { encodeMessage } from '../core/codec/memberlist-codec.ts';
 import { encodePushPull } from '../core/codec/push-pull-codec.ts';
 import { Keyring } from './keyring.ts';
@@ -99,9 +99,9 @@ describe('StreamFramer', () => {
     );
   });
 
-  it('parses no byte twice when a megabyte comes in pieces of ten bytes', () => {
+  it('neither rescans nor recopies a message that arrives ten bytes at a time', () => {
     const name = (index: number) => `node-${index}`;
-    const nodes = Array.from({ length: 8000 }, (_, index) => ({
+    const nodes = Array.from({ length: 500 }, (_, index) => ({
       address: hex('7f000001'),
       port: 7946,
       name: name(index),
@@ -111,10 +111,19 @@ describe('StreamFramer', () => {
       vsn: hex('010502020505'),
     }));
     const bytes = encodePushPull({ type: 'pushPull', isJoin: true, nodes, userState: undefined });
-    const spentMs = processorMs(() => {
-      expect(framed(bytes, plain, [10])?.length).toBe(bytes.length);
-    });
-    expect(spentMs).toBeLessThan(2000);
+    using scan = vi.spyOn(ValueScanner.prototype, 'scan');
+    expect(framed(bytes, plain, [10])?.length).toBe(bytes.length);
+    const { calls, results } = scan.mock;
+    const scannedBytes = calls.reduce(
+      (sum, [chunk, from = 0], index) => sum + (results[index]?.value ?? chunk.length) - from,
+      0,
+    );
+    // Everything except the type byte.
+    expect(scannedBytes).toBe(bytes.length - 1);
+    // The buffer doubles when it is full.
+    expect(new Set(calls.map(([chunk]) => chunk.buffer)).size).toBeLessThan(
+      Math.log2(bytes.length),
+    );
   });
 });
 

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { processorMs } from '../../../../test/support/processor-time.ts';
 import type { AclModel } from './acl-model.ts';
 import { parsePolicy } from './policy-file.ts';
 
@@ -115,13 +114,11 @@ describe('parsePolicy', () => {
     expect(parsePolicy(chain.slice(1).join('\n'), 'p', withRoles).roles.size).toBe(9);
   });
 
-  it('rejects malicious lines cheaply', () => {
-    const spentMs = processorMs(() => {
-      for (const line of [`p,${' '.repeat(200_000)}"`, `p,"${'""'.repeat(100_000)}`]) {
-        expect(() => parsePolicy(line, 'p', plain)).toThrow();
-      }
-    });
-    expect(spentMs).toBeLessThan(500);
+  it('rejects malicious lines without quadratic backtracking', () => {
+    // At a megabyte, quadratic work would far exceed the test timeout.
+    for (const line of [`p,${' '.repeat(1_000_000)}"`, `p,"${'""'.repeat(500_000)}`]) {
+      expect(() => parsePolicy(line, 'p', plain)).toThrow('unexpected quote');
+    }
   });
 });
 

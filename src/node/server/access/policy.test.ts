@@ -1,7 +1,6 @@
-import { newEnforcer, newModelFromString } from 'casbin';
+import { Enforcer, newEnforcer, newModelFromString } from 'casbin';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import { processorMs } from '../../../../test/support/processor-time.ts';
+import { describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { modelText, policyText } from '../../../pki/default-acl.ts';
 import { parseAclModel } from './acl-model.ts';
@@ -113,33 +112,39 @@ describe('Policy', () => {
     );
   });
 
-  it('decides within a millisecond over 10,000 rules', async () => {
-    const rules = Array.from({ length: 5000 }, (_, index) => [
-      `p, u${index % 50}, key/${index}, consume`,
-      `p, one, ${'k'.repeat(index % 100)}${index}/*, consume`,
-    ]);
-    const policy = await compile(rules.flat().join('\n'));
-    policy.allowsKey('one', 'consume', 'warm up');
-    const questions = 2000;
-    const spentMs = processorMs(() => {
-      for (let index = 0; index < questions; index += 1) {
-        policy.allowsKey('one', 'consume', `${'k'.repeat(index % 100)}${index}/x`);
-        policy.allowsKey(`u${index % 50}`, 'consume', `key/${index}`);
-      }
-    });
-    expect(spentMs / (2 * questions)).toBeLessThan(1);
-  });
-
-  it('decides within a millisecond for an uncached user', async () => {
+  it('gives Casbin only the matching rule out of 10,000, and caches the decision', async () => {
     const rules = Array.from({ length: 10_000 }, (_, index) => `p, one, key/${index}/*, consume`);
     const policy = await compile(rules.join('\n'));
-    const questions = 2000;
-    const spentMs = processorMs(() => {
-      for (let index = 0; index < questions; index += 1) {
-        policy.allowsKey(`user${index}`, 'consume', 'key/1/');
+    using enforce = vi.spyOn(Enforcer.prototype, 'enforceSync');
+    for (const key of ['key/7/a', 'key/7/b']) {
+      expect(policy.allowsKey('one', 'consume', key)).toBe(true);
+    }
+    expect(enforce).toHaveBeenCalledOnce();
+    const enforcer = enforce.mock.contexts[0] as Enforcer;
+    expect(await enforcer.getPolicy()).toEqual([['one', 'key/7/*', 'consume']]);
+  });
+
+  it('reads no unrelated rule to decide, whether or not the user is cached', async () => {
+    const rules = Array.from({ length: 100 }, (_, index) => [
+      `p, one, key/${index}, consume`,
+      `p, one, key/${index}/*, consume`,
+    ]);
+    const policy = await compile([...rules.flat(), 'p, two, own, consume'].join('\n'));
+    policy.allowsKey('one', 'consume', 'builds the index');
+    const objectsRead = new Set<string>();
+    for (const rule of policy.file.rules) {
+      const { object } = rule;
+      for (const [field, value] of Object.entries(rule)) {
+        Object.defineProperty(rule, field, { get: () => objectsRead.add(object) && value });
       }
-    });
-    expect(spentMs / questions).toBeLessThan(1);
+    }
+    expect([
+      policy.allowsKey('one', 'consume', 'key/7'),
+      policy.allowsKey('one', 'consume', 'key/8/a'),
+      policy.allowsKey('two', 'consume', 'own'),
+      policy.allowsKey('unknown', 'consume', 'key/9'),
+    ]).toEqual([true, true, true, false]);
+    expect([...objectsRead]).toEqual(['key/7', 'key/8/*', 'own']);
   });
 });
 
