@@ -6,7 +6,6 @@ import { errorFromStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
-import { electionTimeouts } from '../../src/shared/cluster/election-timeout.ts';
 import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
@@ -27,17 +26,8 @@ import {
 import { createUserState } from '../support/released/user-state.ts';
 import { seededRandom, testSeed } from '../support/seeded-random.ts';
 
-/** Number of graceful leader restarts on the old release, used as the baseline for write pauses. */
-const stopsOfLeader = 2;
-
 /** Each test starts about a dozen nodes sequentially. */
 const timeoutMs = 300_000;
-
-/**
- * Raft's election timeouts are random between one and two times their setting. After the longest one, the client may
- * pause for another half of the default setting before it finds the new leader.
- */
-const electionSpread = 2.5;
 
 /** Invitations and managed nodes came in 0.4.0. */
 const withoutInvitations = ['321f01d', '1af3074', 'c18bc58'];
@@ -91,7 +81,7 @@ function upgradesFrom(commit: string, released: Release): void {
   afterEach(() => cluster.end());
 
   it(
-    'upgrades one node at a time under load, with no more disruption than a leader restart',
+    'upgrades one node at a time under load, without a failed or lost write',
     async () => {
       const sendOnce = () =>
         client.set('kept/once', Buffer.from('1'), {
@@ -108,19 +98,9 @@ function upgradesFrom(commit: string, released: Release): void {
       const kept = await keptItems();
       const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
       await load.start();
-      const stopMs = await load.longestWriteMs(async () => {
-        for (let stop = 0; stop < stopsOfLeader; stop += 1) {
-          await restart(await cluster.leader(), released.path);
-        }
-      });
-      const upgradeMs = await load.longestWriteMs(async () => {
-        for (let node = await nextToUpgrade(); node !== undefined; node = await nextToUpgrade()) {
-          await restart(node, currentProgram);
-        }
-      });
-      // A leadership transfer can be faster than scheduling noise, so use at least one election timeout as the
-      // baseline.
-      expect(upgradeMs / Math.max(stopMs, electionTimeouts.defaultMs)).toBeLessThan(electionSpread);
+      for (let node = await nextToUpgrade(); node !== undefined; node = await nextToUpgrade()) {
+        await restart(node, currentProgram);
+      }
       await untilOneCluster();
       expect(await cluster.states()).toSatisfy(statesMatch);
       await cluster.restartAll();

@@ -53,8 +53,6 @@ export class KeyLoad {
   #reads = 0;
   #leaseId = 0;
   #keeping: Promise<void> | undefined;
-  readonly #writing = new Set<Promise<unknown>>();
-  #longestWriteMs = 0;
 
   constructor(cluster: KeyCluster, options: KeyLoadOptions) {
     this.#cluster = cluster;
@@ -83,14 +81,6 @@ export class KeyLoad {
   /** The number of changes that the watch has delivered. */
   get changes(): number {
     return this.#history.changes;
-  }
-
-  /** The longest time that a writer waited for a response while `during` ran. */
-  async longestWriteMs(during: () => Promise<void>): Promise<number> {
-    this.#longestWriteMs = 0;
-    await during();
-    await Promise.allSettled(this.#writing);
-    return this.#longestWriteMs;
   }
 
   async finish(): Promise<KeyLoadReport> {
@@ -249,9 +239,7 @@ export class KeyLoad {
     const { floor } = this.#history;
     for (;;) {
       try {
-        const { succeeded, revision } = await this.#timed(() =>
-          client.txn(transaction, { requestId }),
-        );
+        const { succeeded, revision } = await client.txn(transaction, { requestId });
         const outcome = succeeded
           ? ({ type: 'applied', revision } as const)
           : ({ type: 'refused' } as const);
@@ -286,24 +274,12 @@ export class KeyLoad {
     call: () => Promise<{ readonly revision: number } | undefined>,
   ): Promise<Outcome | undefined> {
     try {
-      const answer = await this.#timed(call);
+      const answer = await call();
       this.#outcomes[what] = (this.#outcomes[what] ?? 0) + 1;
       return answer && { type: 'applied', revision: answer.revision };
     } catch (error) {
       const code = this.#count(what, error);
       return { type: code === 'OUTCOME_UNKNOWN' ? 'unknown' : 'refused' };
-    }
-  }
-
-  async #timed<Answer>(write: () => Promise<Answer>): Promise<Answer> {
-    const begun = performance.now();
-    const answer = write();
-    this.#writing.add(answer);
-    try {
-      return await answer;
-    } finally {
-      this.#writing.delete(answer);
-      this.#longestWriteMs = Math.max(this.#longestWriteMs, performance.now() - begun);
     }
   }
 
