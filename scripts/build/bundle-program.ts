@@ -34,7 +34,7 @@ const groups = [
 
 /** Builds dist/mokv.js and dist/node.js, along with their chunks in dist/chunks and dist/node. */
 export async function bundleProgram(): Promise<OutputChunk[]> {
-  const built = await Promise.all([bundleCommands(), bundleEmbeddedNode(), bundleEntry()]);
+  const built = await Promise.all([bundleCommands('dist'), bundleEmbeddedNode(), bundleEntry()]);
   return built.flatMap(({ output }) => output.filter((file) => file.type === 'chunk'));
 }
 
@@ -50,11 +50,11 @@ const input = {
  * Bundles the CLI as CommonJS so that its V8 code cache can be created after it has run. For an ES module, V8 can
  * create the cache only before the module runs (see src/cli/bundle/code-cache.ts).
  */
-async function bundleCommands(): Promise<RolldownOutput> {
+export async function bundleCommands(dir: string): Promise<RolldownOutput> {
   const plugins = [withoutUnused, withoutPrivateNames, builtinsOnDemand, inkWithoutAwait];
   const bundle = await rolldown({ ...input, input: 'src/cli/process-host.ts', plugins });
   return bundle.write({
-    dir: 'dist',
+    dir,
     minify: { mangle: { keepNames: true } },
     comments: false,
     format: 'cjs',

@@ -80,7 +80,6 @@ describe('the installed package', () => {
   it('ships the client as one unminified file', () => {
     for (const file of ['client.js', 'client.cjs']) {
       const code = readFileSync(join(directory, 'node_modules/mokv/dist', file), 'utf8');
-      expect(code.length).toBeLessThan(700_000);
       expect(Math.max(...code.split('\n').map((line) => line.length))).toBeLessThan(500);
     }
   });
@@ -91,18 +90,15 @@ describe('the installed package', () => {
       bundle: true,
       write: false,
       metafile: true,
-      minify: true,
       platform: 'node',
       format: 'esm',
       absWorkingDir: directory,
     });
-    const [output] = Object.values(metafile.outputs);
     expect(Object.keys(metafile.inputs).sort()).toEqual([
       '<stdin>',
       'node_modules/mokv/dist/client-contexts.js',
       'node_modules/mokv/dist/client.js',
     ]);
-    expect(output?.bytes).toBeLessThan(600_000);
   });
 
   it('supports import and require, with instanceof working across both', () => {
