@@ -96,16 +96,19 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
 const checksumsFile = 'dist/SHA256SUMS';
 
 /** Writes checksums for the package's files, so `sha256sum -c dist/SHA256SUMS` can verify an installation. */
-export function writeChecksums(): void {
+export function writeChecksums(root = '.'): void {
   const paths = manifest()
-    .files.flatMap((directory) => globSync(`${directory}/**/*`))
+    .files.flatMap((directory) => globSync(`${directory}/**/*`, { cwd: root }))
     .concat('LICENSE', 'README.md', 'package.json')
-    .filter((path) => path !== checksumsFile && statSync(path).isFile())
+    .filter((path) => path !== checksumsFile && statSync(join(root, path)).isFile())
     .sort();
   const lines = paths.map(
-    (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${path}\n`,
+    (path) =>
+      `${createHash('sha256')
+        .update(readFileSync(join(root, path)))
+        .digest('hex')}  ${path}\n`,
   );
-  writeFileSync(checksumsFile, lines.join(''));
+  writeFileSync(join(root, checksumsFile), lines.join(''));
 }
 
 function toSbomComponent(name: string, { version, license, integrity }: LockedPackage) {

@@ -5,6 +5,7 @@ import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { version } from '../../src/shared/version.ts';
+import { normalizeFiles, sourceDateEpoch } from './archive.ts';
 import type { Architecture } from './executable.ts';
 
 /** Builds a .deb in release/ from the install tree. Returns its file name, or an empty list if dpkg is missing. */
@@ -48,14 +49,16 @@ export async function writeDebianPackage(
 
   const name = `mokv_${version}_${architecture}.deb`;
   const build = ['--root-owner-group', '-Zgzip', '-z6', '--build', root, join('release', name)];
-  await promisify(execFile)('dpkg-deb', build);
+  normalizeFiles(root);
+  const env = { ...process.env, SOURCE_DATE_EPOCH: `${sourceDateEpoch}` };
+  await promisify(execFile)('dpkg-deb', build, { env });
   return [name];
 }
 
 /** Generates the changelog that Debian requires. Its only entry refers to CHANGELOG.md. */
 function changelog(control: string): string {
   const [, maintainer] = /^Maintainer: (.*)/m.exec(control) ?? [];
-  const date = new Date().toUTCString().replace('GMT', '+0000');
+  const date = new Date(sourceDateEpoch * 1000).toUTCString().replace('GMT', '+0000');
   return `mokv (${version}) unstable; urgency=medium
 
   * See CHANGELOG.md in this directory.
