@@ -38,7 +38,7 @@ for (const commit of testedReleases) {
     const released = buildForSuite(commit);
     describe('formed by hand', () => upgradesFrom(commit, released));
     if (!withoutInvitations.includes(commit))
-      describe('formed by invitation', () => managedUpgradesFrom(released));
+      describe('formed by invitation', () => managedUpgradesFrom(commit, released));
   });
 }
 
@@ -175,7 +175,7 @@ function upgradesFrom(commit: string, released: Release): void {
     }
   }
 
-  /** No release has the condition that guards a `set` without a value, so the commands check first. */
+  /** Releases before 0.4.0 lack the condition that guards a `set` without a value, so the commands check first. */
   async function expectMarkers(leader: NodeProcess, upgraded: NodeProcess): Promise<void> {
     await cluster.makeLeader(leader);
     for (const command of ['txn', 'batch']) {
@@ -349,7 +349,10 @@ function upgradesFrom(commit: string, released: Release): void {
   }
 }
 
-function managedUpgradesFrom(released: Release): void {
+function managedUpgradesFrom(commit: string, released: Release): void {
+  /** Since 0.5.0, `acl policy set` commits a version. The cluster adopts an older release's policy as version 0. */
+  const policyVersion = commit === '20fae4b' ? 0 : 1;
+
   it(
     'keeps its data, access control, settings and invitations when upgraded without flags',
     async () => {
@@ -390,9 +393,10 @@ function managedUpgradesFrom(released: Release): void {
         const at = parseEndpoint(endpoint);
         expect(await byToken.access.whoAmI({ at })).toMatchObject({ user: 'ann' });
       }
-      // The members have the same policy, so the cluster adopts it.
       const installed = join(second.home, '.mokv/installed.json');
-      await expect.poll(() => readFile(installed, 'utf8')).toContain('"policy":{"version":0');
+      await expect
+        .poll(() => readFile(installed, 'utf8'))
+        .toContain(`"policy":{"version":${policyVersion}`);
       await cluster.join(oldInvitation);
       await cluster.join(await cluster.invite(second));
       await cluster.run(first, ['wait', '--nodes', '5']);

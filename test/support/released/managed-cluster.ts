@@ -47,7 +47,8 @@ export class ManagedCluster implements AsyncDisposable {
 
   /** Runs a command that must succeed, and returns its output. */
   async run(node: NodeProcess, args: readonly string[], stdin = ''): Promise<string> {
-    const { code, stdout, stderr } = await node.run(args, { program: this.#program, stdin });
+    const options = { program: this.#program, stdin, env: { MOKV_TIMEOUT: '60s' } };
+    const { code, stdout, stderr } = await node.run(args, options);
     expect(code, `mokv ${args[0]}: ${stderr}`).toBe(0);
     return stdout;
   }

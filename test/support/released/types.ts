@@ -121,12 +121,14 @@ function isClass(declarations: string, name: string): boolean {
   return new RegExp(`class ${name}\\b`).test(declarations);
 }
 
+/** The bundler declares a type as `Item$1` if its name is taken, and exports it as `Item`. */
 function listedTypes(declarations: string): string[] {
-  return /^export type \{ (.*) \};$/m.exec(declarations)?.[1]?.split(', ') ?? [];
+  const list = /^export type \{ (.*) \};$/m.exec(declarations)?.[1];
+  return list?.replaceAll(/\S+ as /g, '').split(', ') ?? [];
 }
 
 function needsArgument(declarations: string, name: string): boolean {
-  return new RegExp(`(?:type|class|interface) ${name}<[^=>]*>`).test(declarations);
+  return new RegExp(`(?:type|class|interface) ${name}(\\$\\d)?<[^=>]*>`).test(declarations);
 }
 
 function imported(file: string): string {
