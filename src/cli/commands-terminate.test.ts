@@ -15,7 +15,7 @@ import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
 import { encodeSnapshotFile, writeSnapshotFile } from '../api/snapshot-file.ts';
 import { commandPaths, loadProgram } from './framework/commander-tree.ts';
 
-const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;
+const limits = { timeoutMs: 400, lateMs: 20_000 } as const;
 
 /** Excluded: offline commands, servers, and `bench` and `gossip events`, whose duration the user chooses. */
 const others =
@@ -104,22 +104,16 @@ afterAll(() => rm(directory, { recursive: true }));
 it.each([
   ['accepts connections but never sends data', () => createServer()],
   ['speaks HTTP/2 but never responds to a call', () => createHttp2Server()],
-])(
-  'every command terminates with an explanation against a server that %s',
-  async (_, create) => {
-    const server = create();
-    const sockets = new Set<Socket>();
-    server.on('connection', (socket: Socket) => sockets.add(socket));
-    const port = await portOf(server);
-    const ends = await Promise.all(
-      lines.map(async (line) => `${line}: ${await endOf(line, port)}`),
-    );
-    for (const socket of sockets) socket.destroy();
-    server.close();
-    expect(ends.filter((end) => !/: exit [678], mokv: ./.test(end))).toEqual([]);
-  },
-  limits.testMs,
-);
+])('every command terminates with an explanation against a server that %s', async (_, create) => {
+  const server = create();
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => sockets.add(socket));
+  const port = await portOf(server);
+  const ends = await Promise.all(lines.map(async (line) => `${line}: ${await endOf(line, port)}`));
+  for (const socket of sockets) socket.destroy();
+  server.close();
+  expect(ends.filter((end) => !/: exit [678], mokv: ./.test(end))).toEqual([]);
+});
 
 async function portOf(server: Pick<Server, 'listen' | 'address'>): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -9,7 +9,7 @@ import {
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createIdentities } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
@@ -214,10 +214,9 @@ describe('a call with an idle timeout', () => {
     answer = (stream) => stream.resume().on('end', () => succeed(stream, ['']));
     await connection.ready(endless);
     const call = { ...endless, patienceMs: 200 };
-    const begun = performance.now();
     const slowly = async function* () {
       yield {};
-      await expect.poll(() => performance.now() - begun).toBeGreaterThan(500);
+      await vi.advanceTimersByTimeAsync(500);
     };
     expect(await connection.upload(keysService.import, slowly(), call)).toBeDefined();
   });

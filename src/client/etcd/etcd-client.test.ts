@@ -3,10 +3,13 @@ import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../../test/support/free-port.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { method } from '../../api/services.ts';
 import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
+
+stallProofClockForFile();
 
 const range = method('/etcdserverpb.KV/Range', pb.RangeRequest, pb.RangeResponse);
 

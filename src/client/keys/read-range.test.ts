@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { RangeEntry } from '../kv-api.ts';
@@ -64,7 +63,7 @@ describe('rangeAll', () => {
     for (const server of context.cluster.servers) server.streamMessagesMax = 45;
     const read: string[] = [];
     for await (const entry of client.rangeAll({}, { timeoutMs: 1000 })) {
-      if (read.push(keyOf(entry)) === 1) await delay(1100);
+      if (read.push(keyOf(entry)) === 1) await vi.advanceTimersByTimeAsync(1100);
     }
     expect(read).toEqual(keys);
   });

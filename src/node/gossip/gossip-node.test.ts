@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import type { GossipEvent } from './core/output.ts';
 import { type GossipNode, type GossipNodeOptions, startGossipNode } from './gossip-node.ts';
+
+stallProofClockForFile();
 
 interface Member {
   readonly node: GossipNode;

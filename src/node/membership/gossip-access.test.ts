@@ -6,12 +6,15 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { validVsn } from '../../../test/support/gossip/gossip-core.ts';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { encodeMessage } from '../gossip/core/codec/memberlist-codec.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
 import { Keyring } from '../gossip/transport/keyring.ts';
 import { encodePacket } from '../gossip/transport/packet.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
 import { GossipAccess } from './gossip-access.ts';
+
+stallProofClockForFile();
 
 const pools: GossipNode[] = [];
 

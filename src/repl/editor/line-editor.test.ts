@@ -1,6 +1,7 @@
 import { Chalk } from 'chalk';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { FakeTerminal } from '../../../test/support/tui/example-screen.ts';
 import type { LineCompletion } from '../../terminal/command-shell.ts';
 import { insertText } from '../../terminal/editor/apply-key.ts';
@@ -9,6 +10,8 @@ import { layoutEditor } from '../../terminal/editor/layout.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
 import { LineEditor } from './line-editor.ts';
 import { PromptScreen } from './prompt-screen.ts';
+
+stallProofClockForFile();
 
 const completion: LineCompletion = {
   typed: 'a',

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import {
   arrive,
   exampleDashboard,
@@ -11,6 +12,8 @@ import {
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
 import { withUi } from '../state/state.ts';
+
+stallProofClockForFile();
 
 const [up, down, esc] = ['\x1b[A', '\x1b[B', '\x1b'];
 

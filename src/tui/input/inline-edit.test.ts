@@ -1,9 +1,12 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
 import {
   type ExampleScreen,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
+
+stallProofClockForFile();
 
 const confirm = '\x1b[C\r';
 const up = '\x1b[A';

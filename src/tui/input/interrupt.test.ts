@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
 import {
   type ExampleScreen,
@@ -7,6 +8,8 @@ import {
 import type { Setup } from '../state/state.ts';
 import { effect } from './key-action.ts';
 import { keyActions } from './key-actions.ts';
+
+stallProofClockForFile();
 
 const ctrlC = '\x03';
 const quit = [effect({ type: 'quit' })];

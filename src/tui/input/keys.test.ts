@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import {
   arrive,
   exampleDashboard,
@@ -16,6 +17,8 @@ import {
 } from '../../../test/support/tui/example-screen.ts';
 import type { ScreenOptions } from '../effects/screen-options.ts';
 import { reduce } from '../state/store.ts';
+
+stallProofClockForFile();
 
 const enter = '\r';
 const esc = '\x1b';

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import {
   arrive,
   exampleDashboard,
@@ -11,6 +12,8 @@ import {
 import { createPreview } from '../../terminal/value-preview.ts';
 import { withFilter } from '../state/reduce-prompt.ts';
 import { keysQuery } from '../state/selectors.ts';
+
+stallProofClockForFile();
 
 const key = 'services/payments/eu-west-1/production/database/primary/connection/pool-size';
 const text = Array.from({ length: 90 }, (_, at) =>

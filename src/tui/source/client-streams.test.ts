@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { clientsReport } from '../../../test/support/tui/example-clients.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import type { mokv } from '../../api/gen/messages.js';
@@ -11,6 +12,8 @@ import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
 import { clientsText } from '../text/clients-page.ts';
 import { LiveSource } from './live-source.ts';
+
+stallProofClockForFile();
 
 let client: FakeSourceClient;
 let store: DashboardStore;

@@ -1,12 +1,15 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
 import { LiveSource } from './live-source.ts';
+
+stallProofClockForFile();
 
 const context = clusterForEachTest(1);
 const compacted = new MokvError('COMPACTED', 'forgotten');

@@ -25,3 +25,28 @@ it('knows the owner of a lease that joins a lock queue during the poll', async (
   expect(await until('the locks', () => polls[0])).toEqual(['first', 'second']);
   unsubscribe();
 });
+
+it('finds locks through mokv and etcd leases, each held by its oldest key', async () => {
+  const { store, client } = startSource({ type: 'viewChosen', view: 'events' });
+  const places = [
+    { key: 'job/26', leaseId: 26, createRevision: 9, isVisible: true },
+    { key: 'job/3', leaseId: 3, createRevision: 5, isVisible: false },
+    { key: 'etcd/ff', leaseId: 255, createRevision: 7, isVisible: true },
+    { key: 'service/a', leaseId: 4, createRevision: 8, isVisible: true },
+  ];
+  for (const { key, leaseId, createRevision, isVisible } of places) {
+    client.keys.set(key, { ...client.put(key, ''), leaseId, createRevision });
+    const times = { ttlMs: 9000, expiresAtMs: 1, remainingMs: 5000 };
+    if (isVisible)
+      client.granted.push({ id: leaseId, owner: 'ops', keysCount: 1, keys: [key], ...times });
+  }
+  const startedMs = Date.now();
+  store.dispatch({ type: 'viewChosen', view: 'locks' });
+  const { locks, leases } = await until('the locks', () => store.getState().leases.latest?.value);
+  expect(locks.map(({ key, place, lease }) => [key, place, lease?.owner])).toEqual([
+    ['etcd/ff', 0, 'ops'],
+    ['job/3', 0, undefined],
+    ['job/26', 1, 'ops'],
+  ]);
+  expect(leases[0]?.expiresAtMs).toBeGreaterThanOrEqual(startedMs + 5000);
+});

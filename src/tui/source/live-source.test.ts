@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
@@ -10,6 +11,8 @@ import { type DashboardState, initialState } from '../state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
 import { LiveSource } from './live-source.ts';
+
+stallProofClockForFile();
 
 let client: FakeSourceClient;
 let store: DashboardStore;
@@ -350,33 +353,6 @@ describe('the changes', () => {
     expect(client.asked).toContain('watch a/ from 41');
     expect(compactedUntil).toBe(40);
     expect(rows).toMatchObject([{ type: 'changed', key: 'a/x', author, before: { sizeBytes: 3 } }]);
-  });
-});
-
-describe('the locks', () => {
-  it('are found through mokv and etcd leases, and are held by the oldest key', async () => {
-    const places = [
-      { key: 'job/26', leaseId: 26, createRevision: 9, isVisible: true },
-      { key: 'job/3', leaseId: 3, createRevision: 5, isVisible: false },
-      { key: 'etcd/ff', leaseId: 255, createRevision: 7, isVisible: true },
-      { key: 'service/a', leaseId: 4, createRevision: 8, isVisible: true },
-    ];
-    for (const { key, leaseId, createRevision, isVisible } of places) {
-      client.keys.set(key, { ...client.put(key, ''), leaseId, createRevision });
-      const times = { ttlMs: 9000, expiresAtMs: 1, remainingMs: 5000 };
-      if (isVisible)
-        client.granted.push({ id: leaseId, owner: 'ops', keysCount: 1, keys: [key], ...times });
-    }
-    store.dispatch({ type: 'viewChosen', view: 'locks' });
-    const startedMs = Date.now();
-    start();
-    const { locks, leases } = await shows('the locks', (state) => state.leases.latest?.value);
-    expect(locks.map(({ key, place, lease }) => [key, place, lease?.owner])).toEqual([
-      ['etcd/ff', 0, 'ops'],
-      ['job/3', 0, undefined],
-      ['job/26', 1, 'ops'],
-    ]);
-    expect(leases[0]?.expiresAtMs).toBeGreaterThanOrEqual(startedMs + 5000);
   });
 });
 

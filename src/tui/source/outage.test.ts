@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { screenText } from '../screen/dashboard.tsx';
@@ -7,6 +8,8 @@ import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
 import { LiveSource } from './live-source.ts';
+
+stallProofClockForFile();
 
 it('opens without a quorum on stale reads, and recovers by itself', async () => {
   const { client, store, shows, start } = dashboard();

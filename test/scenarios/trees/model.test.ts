@@ -72,11 +72,15 @@ async function disturb(actions: Actions): Promise<void> {
     // Keep backward jumps small, or the certificates would not be valid yet.
     clockOffsetMs = actions.pick([-4, 120]) * 60_000;
     const shiftedMs = Date.now();
-    await node.kv.set(key, actions.value()).finally(() => {
-      clockOffsetMs = 0;
-    });
+    const answeredMs = await node.kv
+      .set(key, actions.value())
+      .then(() => Date.now())
+      .finally(() => {
+        clockOffsetMs = 0;
+      });
     const { author } = await node.kv.get(key);
-    expect(Math.abs((author?.timeMs ?? 0) - shiftedMs)).toBeLessThan(60_000);
+    expect(author?.timeMs).toBeGreaterThan(shiftedMs - 60_000);
+    expect(author?.timeMs).toBeLessThan(answeredMs + 60_000);
   }
 }
 

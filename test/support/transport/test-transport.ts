@@ -146,7 +146,8 @@ export class TestTransport {
     return new TestTransport(id, server, address.port, {
       id,
       address: `127.0.0.1:${address.port}`,
-      settings: { rpcTimeoutMs: 2000 },
+      // Longer than any test, so that a request fails only for the cause under test.
+      settings: { rpcTimeoutMs: 600_000 },
       security,
       random: seededRandom(1),
       lastSeen: () => undefined,

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { fourServersForEachTest } from '../../../../test/support/cli/four-servers.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
+
+stallProofClockForFile();
 
 const cluster = fourServersForEachTest();
 const { run: mokv } = cluster;

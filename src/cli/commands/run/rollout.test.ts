@@ -104,8 +104,7 @@ it('restarts one instance at a time, and each only while it is not registered', 
 
 it.each([
   ['crash', [], 'the program exited with code 3'],
-  ['ill', ['--start-timeout', '2s'], 'not healthy within 2.0s: --check failed with exit code 1'],
-  ['late', ['--min-uptime', '3s'], 'the program exited with code 4'],
+  ['ill', ['--start-timeout', '1ms'], 'not healthy within 1ms: --check failed with exit code 1'],
 ])('tries the value %s on only one instance, which rolls back', async (value, flags, reason) => {
   const instances = await startAll(() => flags);
   await node.kv.set('c/v', value);
@@ -115,6 +114,18 @@ it.each([
   expect(await status()).toMatchObject({ state: 'halted', instance: `s/${tried[0]}` });
   expect((await status()).reason).toContain(reason);
   expect(await registered()).toBe(3);
+});
+
+it('rolls back a program that exits after its check has passed', async () => {
+  await startAll(() => ['--min-uptime', '1h']);
+  await node.kv.set('c/v', 'late');
+  await expect.poll(status).toMatchObject({
+    state: 'halted',
+    reason: expect.stringContaining('the program exited with code 4'),
+  });
+  const [tried = ''] = startsWith('late');
+  await expect.poll(() => starts().slice(3)).toEqual([tried, `${tried[0]}1`]);
+  await expect.poll(registered).toBe(3);
 });
 
 it('resumes after the next change, a revert, or the deletion of the status', async () => {

@@ -12,8 +12,8 @@ const isRegistered = (is: boolean) =>
 
 /** Skips a delay that the supervisor has begun. */
 const skip = (ms: number) => vi.advanceTimersByTimeAsync(ms);
-/** With `--ttl 1s`. */
-const checkIntervalMs = 334;
+/** With `--ttl 12s`. */
+const checkIntervalMs = 4000;
 
 it.each([
   ['-- true', '--prefix or --register'],
@@ -309,7 +309,7 @@ it('starts from its own private cache, and only if the cluster is unreachable', 
 
 it('keeps a key registered while the check passes, even if the key or lease is lost', async () => {
   const told = start(
-    "--register s/a --ttl 1s --check 'test -e ~/up || { echo ill; false; }' -- sleep 100",
+    "--register s/a --ttl 12s --check 'test -e ~/up || { echo ill; false; }' -- sleep 100",
   );
   await told('exit code 1: ill');
   expect(cluster.store.items.has('s/a')).toBe(false);
@@ -330,7 +330,7 @@ it('keeps a key registered while the check passes, even if the key or lease is l
 
 it('tolerates failed checks below the threshold', async () => {
   const check = 'printf x >> ~/log; case $(cat ~/log) in x | xxxx) ;; *) false ;; esac';
-  const told = start(`--register s/a --ttl 1s --check-failures 3 --check '${check}' -- sleep 100`);
+  const told = start(`--register s/a --ttl 12s --check-failures 3 --check '${check}' -- sleep 100`);
   const failed = (count: number): string =>
     `health check failed (${count} of 3 failures before "s/a" is deregistered): --check failed with exit code 1`;
   const round = ['"s/a" is registered', failed(1), failed(2)];

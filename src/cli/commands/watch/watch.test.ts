@@ -42,7 +42,7 @@ it('reports disconnects and reconnects on stderr, even with JSON output', async 
       stderr = () => output.stderr.text;
     },
   });
-  await expect.poll(() => stderr(), { timeout: 10_000 }).not.toBe('');
+  await expect.poll(() => stderr()).not.toBe('');
   cluster.setKeys({ 'w/a': '1' });
   cluster.server.behavior = () => 'respond';
   expect(await running).toMatchObject({

@@ -22,16 +22,14 @@ describe.concurrent('Backups', () => {
       node.put('acknowledged', 'elsewhere');
     };
     const { backups, journal } = start(node);
-    const { file } = await until('a backup', () => backups.record.saved);
+    const file = await closeAfterBackup(backups);
     context.expect((await readSnapshotFile(file)).origin.keys).toBe(1);
     context.expect(journal.after(0).filter(({ type }) => type === 'alarm')).toEqual([]);
   });
 
   it('keeps earlier backups after the node is wiped, even without a cluster ID', async (context) => {
     const { start, directory } = await createPlace(context);
-    const before = start(new FakeNode()).backups;
-    const { file } = await until('a backup', () => before.record.saved);
-    await before.close();
+    const file = await closeAfterBackup(start(new FakeNode()).backups);
     const emptied = start(new FakeNode()).backups;
     const first = await until('a backup', () => emptied.record.saved);
     await until('a rotation', async () => {
@@ -51,6 +49,13 @@ describe.concurrent('Backups', () => {
     context.expect([failure, saved]).toEqual([undefined, undefined]);
   });
 });
+
+/** Returns the last file. A running schedule would replace it within a second. */
+async function closeAfterBackup(backups: Backups): Promise<string> {
+  await until('a backup', () => backups.record.saved);
+  await backups.close();
+  return `${backups.record.saved?.file}`;
+}
 
 /** A directory for fresh single nodes that save a backup every second and keep one file. */
 async function createPlace({ onTestFinished }: TestContext) {

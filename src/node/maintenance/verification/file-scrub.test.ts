@@ -41,9 +41,7 @@ async function runningNode() {
   for (const one of entriesBetween(1, 12, 1)) await writer.write({ entries: [one] });
   await writer.write({ compactTo: await takeSnapshot() });
   // The compacted segment is removed in the background.
-  await expect
-    .poll(() => readdir(join(dir, 'log')), { timeout: 10_000 })
-    .not.toContain('000001.entries');
+  await expect.poll(() => readdir(join(dir, 'log'))).not.toContain('000001.entries');
   applied.index = 12;
   const remedy = () => 'start empty';
   const scrub = new FileScrub({ everyMs: 3_600_000, storage, alarms, log, takeSnapshot, remedy });

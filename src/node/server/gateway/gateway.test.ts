@@ -1,6 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
 import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { waitForClose } from '../../../../test/support/transport/test-transport.ts';
@@ -100,10 +101,11 @@ describe.each(httpVersions)('over %s', (version) => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const call = root.stream('/v3/maintenance/defragment');
     call.request.write('{}');
-    await vi.waitFor(() => {
+    await until('the audit record', () => {
       vi.advanceTimersByTime(60_000);
-      expect(server.audit.lines).toEqual(['root admin Defragment {} DEADLINE_EXCEEDED']);
-    }, 10_000);
+      return server.audit.lines[0];
+    });
+    expect(server.audit.lines).toEqual(['root admin Defragment {} DEADLINE_EXCEEDED']);
     expect(await call.next()).toEqual({
       code: 4,
       message: 'timed out reading the request body after 60 s',
@@ -227,9 +229,10 @@ describe('an HTTP/1.1 connection', () => {
     const socket = await open();
     socket.write(`${get('/version')}GET /`);
     await new Promise((answered) => socket.once('data', answered));
-    await vi.waitFor(() => {
+    const isClosedLater = () => {
       vi.advanceTimersByTime(hourMs);
-      expect(socket.closed).toBe(true);
-    }, 10_000);
+      return socket.closed;
+    };
+    await expect.poll(isClosedLater).toBe(true);
   });
 });

@@ -200,6 +200,6 @@ describe('a client population that exhausts memory', () => {
     stream.write(Buffer.concat(times(2048, () => create)));
     let responses = '';
     stream.on('data', (bytes) => (responses += bytes));
-    await expect.poll(() => responses, { timeout: 10_000 }).toEqual(refusal);
+    await expect.poll(() => responses).toEqual(refusal);
   });
 });

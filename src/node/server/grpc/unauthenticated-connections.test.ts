@@ -47,7 +47,7 @@ afterEach(async () => {
   vi.restoreAllMocks();
   const held = () =>
     Object.values(server.memory.queues).filter(({ heldBytes }) => heldBytes !== 0).length;
-  await expect.poll(() => [server.connections, held()], { timeout: 5000 }).toEqual([0, 0]);
+  await expect.poll(() => [server.connections, held()]).toEqual([0, 0]);
   expect(
     server.calls
       .splice(0)
@@ -191,6 +191,7 @@ it('closes a connection that exceeds the work limit', async () => {
 });
 
 it('evicts the oldest connections with unfinished requests, and no idle or authenticated one', async () => {
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now()); // no deadline passes
   const [user, idle] = [await open('http/1.1'), (await open('h2')).resume()];
   idle.write(greeting);
   user.write(`GET /version HTTP/1.1\r\nHost: a\r\nAuthorization: ${token}\r\n\r\n`);
@@ -203,7 +204,7 @@ it('evicts the oldest connections with unfinished requests, and no idle or authe
   const length = busyBytesMax / limits.grpcCallBytes / calls.length;
   const others = await Promise.all(Array.from({ length }, () => open('h2')));
   for (const socket of others) socket.write(Buffer.concat([greeting, ...calls]));
-  await expect.poll(() => oldest.closed, { timeout: 8000 }).toBe(true);
+  await expect.poll(() => oldest.closed).toBe(true);
   const bob = await server.connectWith(token);
   expect((await call(bob, kvService.get, { key: 'none' })).code).toBe('NOT_FOUND');
   expect([user.closed, idle.closed]).toEqual([false, false]);

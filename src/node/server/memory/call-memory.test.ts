@@ -5,11 +5,14 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { poolWithLimits } from '../../../../test/support/server/memory-pool.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
+import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
+
+stallProofClockForFile();
 
 interface Request {
   readonly path: string;
@@ -270,7 +273,7 @@ async function untilHeld(...names: QueueName[]): Promise<void> {
 }
 
 async function untilAllFree(): Promise<void> {
-  await expect.poll(() => server.memory.pool.used.calls, { timeout: 10_000 }).toBe(0);
+  await expect.poll(() => server.memory.pool.used.calls).toBe(0);
 }
 
 async function connected(user = 'app'): Promise<ClientHttp2Session> {

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
@@ -84,7 +85,7 @@ describe('StoreWrites', () => {
     begin('third');
     expect(told).toEqual(['first OUTCOME_UNKNOWN', 'third RESOURCE_EXHAUSTED']);
     for (const decide of decisions) decide();
-    await vi.waitUntil(() => told.length === 3);
+    await until('the second write', () => told[2]);
     vi.advanceTimersByTime(60_000);
     expect(told.slice(2)).toEqual(['second applied']);
     begin('fourth');
