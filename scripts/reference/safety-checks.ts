@@ -135,18 +135,25 @@ export function safetyChecksPage(): string {
 
 Before it changes anything, mokv checks for calls that are probably accidents. One rule decides what happens then:
 
-| Kind         | At a terminal | In a script                       | In strict mode |
-| ------------ | ------------- | --------------------------------- | -------------- |
-| wrong result | refuses       | refuses                           | refuses        |
-| data loss    | asks          | continues, and warns despite \`-q\` | refuses        |
-| mistake      | asks          | continues, and warns              | refuses        |
+| Kind         | By default                        | In strict mode |
+| ------------ | --------------------------------- | -------------- |
+| wrong result | refuses                           | refuses        |
+| data loss    | continues, and warns despite \`-q\` | refuses        |
+| mistake      | continues, and warns              | refuses        |
 
 Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. On \`mokv repl\` and \`mokv top\`,
 the flag applies to every command that you run there. A later release may add checks, which strict mode then enforces.
 
-A command counts as a script if stdin or stderr is not a terminal, or if it is given \`--yes\` or \`--no-input\`.
-Commands that change nothing, such as \`diff\` or a dry run, and commands that run unattended, such as \`run\`, warn
-instead of asking.
+A check never adds a question to a command that you start from a shell, or to a REPL script, even at a terminal. A
+command that asks for confirmation anyway, such as \`apply --prune\`, shows the warning before its own question. Only
+\`edit\` and the writes that you type in the REPL or the dashboard ask whether to continue, unless you pass \`--yes\` or
+\`--no-input\`.
+
+If a command overwrites a value after a warning, a last hint gives the command that undoes the write, such as
+\`mokv revert site/motd --undo 48214\`. It includes the connection settings, and works as long as the
+[history](../using/history.md) has that revision. \`revert\` skips keys with a TTL or lease, so after \`set\` or \`copy\`, the
+hint restores such a value with \`get\` and \`set\`. There is no hint for \`shell-syntax\`, which is about the name of a key,
+or after a rename from one context to another.
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
 \`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and

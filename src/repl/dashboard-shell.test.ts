@@ -43,6 +43,11 @@ describe('a REPL line', () => {
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
   });
 
+  it('asks before a probable mistake', async () => {
+    const { exit, lines } = await run('set a=1 b=2', true);
+    expect([exit, lines[0]]).toEqual([9, expect.stringContaining('[assignment]')]);
+  });
+
   it('breaks output that never ends its line', async () => {
     const size = 1024 * 1024;
     server.store.put('a', '');

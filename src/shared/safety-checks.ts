@@ -4,7 +4,7 @@ import { MokvError } from './errors.ts';
  * The safety checks by code, with what is at stake. Codes are stable. scripts/reference/safety-checks.ts describes each.
  *
  * - `wrong-result`: the call cannot have been meant, so it is always refused.
- * - `mistake`: it may have been meant. mokv asks at a terminal, warns in a script, and refuses in strict mode.
+ * - `mistake`: it may have been meant. mokv warns, and refuses in strict mode. Only the REPL, `top` and `edit` ask.
  * - `data-loss`: like `mistake`, but --quiet does not hide the warning.
  */
 export const safetyChecks = {

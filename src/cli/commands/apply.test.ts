@@ -133,15 +133,16 @@ it.each(['', 'z:'])('accepts %j with --allow-empty', async (stdin) => {
   expect(await cluster.run(line, { stdin })).toMatchObject({ exit: 0, stderr: '' });
 });
 
-it.each(['', ' --prune'])('asks once about all risks of apply%s', async (flag) => {
+it.each([
+  ['', 0, '', /\[empty-input\][^?]*$/],
+  [' --prune', 9, '1', /\[empty-input\][^?]*\? \[y\/N\] [^?]*$/],
+])('warns at a terminal, and adds no question to apply%s', async (flag, code, value, shown) => {
   cluster.setKeys({ 'p/z': '1', 'p/l/0': '1', 'p/l/1': '1' });
   await writeFile(join(directory, 'a'), 'z:\nl: [1]');
   const line = `apply ${directory}/a --prefix p/${flag}`;
   const { exit, stderr } = await cluster.run(line, { typed: 'n\n', isStderrTty: true });
-  expect([exit, cluster.store.items.get('p/z')?.value]).toEqual([9, '1']);
-  expect(stderr).toContain('[empty-input]');
-  const accepted = await cluster.run(line, { typed: 'y\n', isStderrTty: true });
-  expect([accepted.exit, accepted.stderr.match(/y\/N/g)?.length]).toEqual([0, 1]);
+  expect([exit, cluster.store.items.get('p/z')?.value]).toEqual([code, value]);
+  expect(stderr).toMatch(shown);
 });
 
 it('warns when an update removes a TTL', async () => {

@@ -30,6 +30,7 @@ import { formatWriteResult, isJson, printNote, printResult } from '../framework/
 import { printValue } from '../framework/output/value-output.ts';
 import { checkSafety, isLiteral } from '../framework/safety.ts';
 import type { KeyOperation } from '../framework/traits.ts';
+import { printUndoHint } from './shared/undo-hint.ts';
 
 const flags = [
   flag('--base64', 'decode the value from Base64'),
@@ -102,6 +103,7 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   const result = await withClient(run, (client, call) =>
     client.set(key, value, { ...call, ...setOptions }),
   );
+  if (!result.created) await printUndoHint(run, { revision: result.revision, key });
   await print(run, key, result);
 }
 

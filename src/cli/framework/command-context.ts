@@ -49,6 +49,8 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Set while a command that connects to a cluster runs. */
   readonly expiry?: ExpiryWarnings;
+  /** The risks that the running command has warned about, with nobody there to ask. */
+  readonly warnings?: Risk[];
   /** Prompts the user. Set only in the dashboard, which owns the terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Receives the message of each reported error. Set only in the dashboard. */

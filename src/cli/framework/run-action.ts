@@ -43,7 +43,8 @@ export function createRun(context: CommandContext, parsed: ParsedCommand): Local
   const options = { ...command?.opts<OutputOptions & { strict?: true }>(), timeoutSource };
   // The REPL and the dashboard pass their environment on to the commands that they run.
   const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
-  return Object.assign(withOptions(context, options), { parsed, environment });
+  const warnings = [...(context.warnings ?? [])];
+  return Object.assign(withOptions(context, options), { parsed, environment, warnings });
 }
 
 /** A flag's parser cannot ask or warn, so it returns its risk with the value. */

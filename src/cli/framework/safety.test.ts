@@ -16,30 +16,39 @@ describe('a call that may have been meant', () => {
     expect(stderr).toMatch(warning);
   });
 
+  it('runs at a terminal without a question, because a script may have inherited it', async () => {
+    const { exit, stderr } = await node.run(line, terminal('n\n'));
+    expect([exit, await keys()]).toEqual([0, 'a=1\n']);
+    expect(stderr).toMatch(new RegExp(`${warning.source}$`));
+  });
+
   it.each([
-    ['y\n', 0, 'a=1\n'],
-    ['\n', 9, ''],
-  ])('asks at a terminal, even with -q, where %j exits with %i', async (typed, code, stored) => {
-    const { exit, stderr } = await node.run(`${line} -q`, terminal(typed));
-    expect([exit, await keys()]).toEqual([code, stored]);
-    expect(stderr).toMatch(warning);
-    expect(stderr).toContain('Continue? [y/N] ');
+    ['set a @/dev/null', 'empty-input'],
+    ['set a {user:42}', 'lost-quotes'],
+    ['set a 2 -m --json', 'flag-as-value'],
+    ['delete a -m --json', 'flag-as-value'],
+    ['copy a b/', 'folder-as-key'],
+    ['rename a b/', 'folder-as-key'],
+    ['retention set a*/ --versions 2', 'literal-wildcard'],
+    [['repl', '-c', 'set a=1 b=2'], 'assignment'],
+    [['repl', '-c', 'cd; set job& 1'], 'shell-syntax'],
+  ])('adds no question to "%s" at a terminal', async (words, check) => {
+    await node.kv.set('a', '1');
+    const { exit, stderr } = await node.run(words, terminal('n\n'));
+    expect([exit, stderr]).toEqual([0, expect.stringContaining(`[${check}]`)]);
+    expect(stderr).not.toContain('[y/N]');
   });
 
-  it('does not ask on a redirected stderr', async () => {
-    expect((await node.run(line, { typed: 'n\n' })).exit).toBe(0);
+  it('is confirmed by `edit`, which needs a person anyway', async () => {
+    await node.kv.set('a/b', '1');
+    const { exit, stderr } = await node.run('edit a/', terminal('n\n'));
+    expect([exit, stderr]).toEqual([9, expect.stringContaining('Continue? [y/N] ')]);
   });
 
-  it.each(['-y', '--no-input', '--dry-run'])('does not ask with %s', async (flag) => {
-    const { exit, stderr } = await node.run(`delete a -m --json ${flag}`, terminal('n\n'));
-    expect(exit).toBe(0);
-    expect(stderr).toContain('[flag-as-value]');
-  });
-
-  it('does not ask before a read', async () => {
-    const { exit, stderr } = await node.run('ttl a --if-rev 1', terminal('n\n'));
-    expect(exit).toBe(3);
-    expect(stderr).toContain('[unused-flag]');
+  it.each(['', ' -q'])("is reported before the command's own question%s", async (flag) => {
+    const { exit, stderr } = await node.run(`retention purge a/${flag}`, terminal('n\n'));
+    expect(exit).toBe(9);
+    expect(stderr).toMatch(/\[folder-as-key\]\nhint: .*\nErase [^?]*\? \[y\/N\] [^?]*$/);
   });
 
   it.each([
@@ -60,7 +69,8 @@ describe('a call that may have been meant', () => {
   });
 
   it('is hidden by -q, and silenced by stating the intent', async () => {
-    expect(await node.run(`${line} -q`)).toEqual({ exit: 0, stdout: '', stderr: '' });
+    for (const place of [{}, terminal('n\n')])
+      expect(await node.run(`${line} -q`, place)).toEqual({ exit: 0, stdout: '', stderr: '' });
     expect(await node.run('set --strict -- a=1 b=2')).toMatchObject({ exit: 0, stderr: '' });
   });
 });

@@ -7,15 +7,15 @@ import { formatStderrMessage } from './output/output.ts';
 type CheckedRun = LocalRun<Partial<ConfirmOptions> & { readonly dryRun?: boolean | undefined }>;
 
 /**
- * Applies the rule in shared/safety-checks.ts: rejects if the command must not continue. An answer can take long, so
- * start the deadline of later requests afterward.
+ * Applies the rule in shared/safety-checks.ts: rejects if the command must not continue. An answer in the REPL can take
+ * long, so start the deadline of later requests afterward.
  */
 export async function checkSafety(
   run: CheckedRun,
   ...risks: readonly (Risk | undefined)[]
 ): Promise<void> {
   warnOrRefuse(run, ...risks);
-  if (risks.some(Boolean) && canAsk(run)) await confirm(run, 'Continue?');
+  if (risks.some(Boolean) && isInteractive(run) && canAsk(run)) await confirm(run, 'Continue?');
 }
 
 /** Like `checkSafety`, for a command that asks its own question next, or runs unattended. */
@@ -26,7 +26,9 @@ export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefin
     found.find(() => isStrict(run.environment));
   if (refused) throw refusal(refused);
   for (const risk of found) {
+    // Even with --quiet, a question must not come without its warning.
     if (run.options.quiet && safetyChecks[risk.check] === 'mistake' && !canAsk(run)) continue;
+    if (!isInteractive(run)) run.warnings?.push(risk);
     run.stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, run.environment.program));
   }
 }
@@ -36,10 +38,16 @@ export function isLiteral({ parsed }: CommandContext): boolean {
   return parsed?.literals !== undefined;
 }
 
+/** Whether a person is typing. A terminal doesn't prove that, because scripts inherit it. */
+function isInteractive({ folder, ask, parsed }: CommandContext): boolean {
+  return folder?.isTyped || ask !== undefined || parsed?.entry?.terminal === 'editor';
+}
+
 /** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
 function canAsk(run: CheckedRun): boolean {
   const { options, parsed } = run;
-  if (options.yes || options.input === false || options.dryRun) return false;
+  // `input` is undefined for a command that has no question of its own.
+  if (options.yes || options.dryRun || !(options.input ?? isInteractive(run))) return false;
   if (parsed && !parsed.traits.changesData) return false;
   return run.stdin.isTTY === true && (run.stderr.isTTY === true || run.ask !== undefined);
 }

@@ -207,6 +207,14 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.showsAtEnd('^C\nn1*> get canceled\nmokv: key "canceled" not found\nn1*> ');
   });
 
+  it('asks before a probable mistake', async () => {
+    const at = await shell();
+    await at.type('set a=1 b=2\r');
+    await at.showsAtEnd('Continue? [y/N] ');
+    await at.type('n\r');
+    await at.showsAtEnd('nothing was changed\nn1*> ');
+  });
+
   it('lets a prompt be declined or canceled', async () => {
     const at = await shell();
     await at.type('member remove n1\r');

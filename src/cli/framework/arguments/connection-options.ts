@@ -147,19 +147,21 @@ async function withConnectionHint(
   return hint === undefined ? error : wrapError(error, { hint });
 }
 
+/** The settings that select a cluster and a user. Each is both a flag and an environment variable. */
+export const connectionSettings = [
+  'context',
+  'endpoints',
+  'cacert',
+  'cert',
+  'key',
+  'tokenFile',
+  'serverName',
+  'insecure',
+] as const;
+
 /** Returns the client pool key. Commands for the same cluster and user share a client. */
 function poolKey({ environment, options }: Run, monitoring: boolean): string {
-  const settingNames = [
-    'context',
-    'endpoints',
-    'cacert',
-    'cert',
-    'key',
-    'tokenFile',
-    'serverName',
-    'insecure',
-  ] as const;
-  const values = settingNames.map((name) => [environment[name], options[name]]);
+  const values = connectionSettings.map((name) => [environment[name], options[name]]);
   return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 
