@@ -5318,6 +5318,9 @@ export namespace mokv {
 
             /** BackupCoverage dismissed */
             dismissed?: (boolean|null);
+
+            /** BackupCoverage restored */
+            restored?: (boolean|null);
         }
 
         /** Represents a BackupCoverage. */
@@ -5334,6 +5337,9 @@ export namespace mokv {
 
             /** BackupCoverage dismissed. */
             public dismissed: boolean;
+
+            /** BackupCoverage restored. */
+            public restored: boolean;
 
             /**
              * Creates a new BackupCoverage instance using the specified properties.

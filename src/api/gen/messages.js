@@ -14137,6 +14137,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IBackupCoverage
              * @property {Array.<mokv.v1.IBackupMember>|null} [members] BackupCoverage members
              * @property {boolean|null} [dismissed] BackupCoverage dismissed
+             * @property {boolean|null} [restored] BackupCoverage restored
              */
 
             /**
@@ -14172,6 +14173,14 @@ export const mokv = $root.mokv = (() => {
             BackupCoverage.prototype.dismissed = false;
 
             /**
+             * BackupCoverage restored.
+             * @member {boolean} restored
+             * @memberof mokv.v1.BackupCoverage
+             * @instance
+             */
+            BackupCoverage.prototype.restored = false;
+
+            /**
              * Creates a new BackupCoverage instance using the specified properties.
              * @function create
              * @memberof mokv.v1.BackupCoverage
@@ -14204,6 +14213,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.BackupMember.encode(message.members[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
                 if (message.dismissed != null && Object.hasOwnProperty.call(message, "dismissed"))
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dismissed);
+                if (message.restored != null && Object.hasOwnProperty.call(message, "restored"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.restored);
                 return writer;
             };
 
@@ -14249,6 +14260,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.dismissed = reader.bool();
+                            break;
+                        }
+                    case 3: {
+                            message.restored = reader.bool();
                             break;
                         }
                     default:

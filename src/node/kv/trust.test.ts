@@ -5,6 +5,7 @@ import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { accessToRestore } from '../server/administration/backup-reader.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
+import { restoredCoverage } from './restored-coverage.ts';
 import { SnapshotReader } from './snapshot/snapshot-reader.ts';
 import { encodeKeys } from './snapshot/snapshot-writer.ts';
 import { Store } from './store.ts';
@@ -78,7 +79,13 @@ it('records the members that save backups from cluster version 14', () => {
 });
 
 it.each([
-  ['a new cluster expect backups', { saved: covered, own: undefined }, 14, stopped],
+  [
+    'a new cluster note that the data had backups',
+    { saved: covered, own: undefined },
+    14,
+    restoredCoverage,
+  ],
+  ['a cluster still miss its own backups', { saved: covered, own: stopped }, 14, stopped],
   [
     'no cluster expect backups that were dismissed',
     { saved: dismissed, own: undefined },
@@ -93,6 +100,12 @@ it.each([
   const before = { ...noSubjects, trust: { ...noTrust, backups: own } };
   const after = withRestoredAccess(before, accessToRestore(backup, false, version));
   expect(after.trust.backups).toEqual(expected);
+});
+
+it('keeps the note of a restore through a snapshot', () => {
+  const store = raiseVersion(new Store());
+  apply(store, { ...setTrust, trust: { backups: restoredCoverage } });
+  expect(restartOf(store).subjects.trust.backups).toEqual(restoredCoverage);
 });
 
 it('still expects backups after a recovery', () => {

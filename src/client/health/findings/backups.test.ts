@@ -73,6 +73,16 @@ it.each<[string, mokv.v1.IBackupCoverage, (mokv.v1.IBackupStatus | null)[], stri
   expect(found.map(({ code, what }) => `${code}: ${what}`)).toEqual(expected);
 });
 
+it('only notes that restored data has no backups, until a member has backup-dir', () => {
+  const backupCoverage = { dismissed: true, restored: true };
+  const status = new mokv.v1.StatusResponse({ backupCoverage, servers: [{ id: 'n1' }] });
+  const findingsOf = (backup: mokv.v1.IBackupStatus | null) =>
+    assess({ ...viewOf([backup], []), status }).findings.filter(({ check }) => check === 'backup');
+  expect(findingsOf(null)).toMatchObject([{ code: 'backup-stopped', severity: 'notice' }]);
+  expect(backupCheck({ ...viewOf([null], []), status })).toBeUndefined();
+  expect(findingsOf(aged(1))).toEqual([]);
+});
+
 it('does not mark the cluster unhealthy', () => {
   const { findings, problems } = assess(viewOf([{ failure }], []));
   expect(findings.map(({ code }) => code)).toContain('backup-failed');

@@ -26,19 +26,20 @@ interface BackupVerdict {
 
 export function* backupFindings(view: ClusterView): Findings {
   const newest = newestBackup(view);
-  if (newest === undefined) return;
-  const { state, text, value } = newest;
-  if (haveStopped(view)) {
+  const restored = view.status.backupCoverage?.restored;
+  if (haveStopped(view) && (newest || restored)) {
     yield {
       code: 'backup-stopped',
-      severity: 'warning',
-      what: text,
-      evidence: 'this cluster, or the one that it was restored from, had scheduled backups',
+      severity: newest ? 'warning' : 'notice',
+      what: newest?.text ?? 'the restored data has no scheduled backups: no member has backup-dir',
+      evidence: `${newest ? 'this cluster' : 'the cluster that saved the data'} had scheduled backups`,
       fix: "restart the members with backup-dir and your other backup settings, or run 'mokv snapshot dismiss' to do without",
       check: 'backup',
     };
     return;
   }
+  if (newest === undefined) return;
+  const { state, text, value } = newest;
   const failures = [...view.nodes].flatMap(([id, { backup }]) =>
     backup?.failure ? { id, failure: backup.failure } : [],
   );

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { restoredCoverage, toCoverageMessage } from '../../kv/restored-coverage.ts';
 import { dismissCoverage, formatSettingsTag, nextCoverage, parseSettingsTag } from './coverage.ts';
 
 const settings = ['backup-dir', 'backup-command'];
@@ -17,14 +18,22 @@ it.each([
   ['another member is down', stopped, [{ id: 'n2', settings: undefined }], stopped],
   ['nothing changes after a dismissal', dismissed, [n2], dismissed],
   ['backups resume after a dismissal', dismissed, [n1, n2], covered],
+  ['nothing changes after a restore', restoredCoverage, [n2], restoredCoverage],
+  ['backups start after a restore', restoredCoverage, [n1, n2], covered],
 ])('records the coverage when %s', (_, recorded, members, expected) => {
   expect(nextCoverage(recorded, members)).toEqual(expected);
 });
 
 it('dismisses only backups that have stopped', () => {
   expect(dismissCoverage(stopped)).toEqual(dismissed);
+  expect(dismissCoverage(restoredCoverage)).toEqual(dismissed);
   expect(dismissCoverage(undefined)).toBeUndefined();
   expect(() => dismissCoverage(covered)).toThrow('backup-dir is still set on n1');
+});
+
+it('reports a restore in a form that clients of 0.5 take for a dismissal', () => {
+  expect(toCoverageMessage(restoredCoverage)).toEqual({ dismissed: true, restored: true });
+  for (const other of [covered, stopped, dismissed]) expect(toCoverageMessage(other)).toBe(other);
 });
 
 it('advertises the names of the settings, and nothing without them', () => {

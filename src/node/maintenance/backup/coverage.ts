@@ -21,7 +21,7 @@ export function nextCoverage(
     return settings.length > 0 ? { id, settings: [...settings] } : [];
   });
   if (members.length > 0) return { members, dismissed: false };
-  return recorded && { members, dismissed: recorded.dismissed };
+  return recorded?.dismissed === false ? { members, dismissed: false } : recorded;
 }
 
 /** @throws CONDITION_FAILED if a member still has backup-dir, because its backups would not be monitored. */

@@ -10,6 +10,7 @@ import { byteStringOf } from '../../../shared/keys/byte-string.ts';
 import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
 import { readStagedLease } from '../../kv/commands/command-message.ts';
 import { checkSizes, StagedRecordsWriter } from '../../kv/commands/staged-records.ts';
+import { restoredCoverage } from '../../kv/restored-coverage.ts';
 import { decodeRetained } from '../../kv/retention/retained-record.ts';
 import { validateSnapshotFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
@@ -219,9 +220,10 @@ export function accessToRestore(
   version: number,
 ): RestoredAccess {
   if (version >= clusterVersions.trust) {
-    const saved = withoutMembership(backup.trust);
-    const backups = version >= clusterVersions.sharedState ? saved.backups : undefined;
-    const trust = inheritTrust({ ...backup, trust: { ...saved, backups } }, withUsers);
+    const { backups, ...saved } = withoutMembership(backup.trust);
+    const inherited = inheritTrust({ ...backup, trust: saved }, withUsers);
+    const hadBackups = backups !== undefined && version >= clusterVersions.sharedState;
+    const trust = hadBackups ? { ...inherited, backups: restoredCoverage } : inherited;
     return {
       ...(withUsers && { subjects: subjectsToRestore(backup.subjects) }),
       ...(trust && { trust }),

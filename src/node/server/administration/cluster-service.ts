@@ -6,6 +6,8 @@ import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
+import { toCoverageMessage } from '../../kv/restored-coverage.ts';
+import type { BackupCoverage } from '../../kv/trust.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
@@ -46,7 +48,7 @@ export interface ClusterServiceOptions {
   readonly auditedPrefixes: (
     user: string,
   ) => Record<'reads' | 'writes', readonly string[]> | undefined;
-  readonly coverage: { readonly current: mokv.v1.IBackupCoverage | undefined };
+  readonly coverage: { readonly current: BackupCoverage | undefined };
   /** The node's scheduled backups. Undefined unless backup-dir is set. */
   readonly backups?: { status(): mokv.v1.IBackupStatus } | undefined;
 }
@@ -252,7 +254,7 @@ function statusResponse(
     sharedState: options.shared.status(),
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,
-    backupCoverage: options.coverage.current ?? null,
+    backupCoverage: toCoverageMessage(options.coverage.current),
     auditedPrefixes: audited ? { reads: [...audited.reads], writes: [...audited.writes] } : null,
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
