@@ -1,5 +1,5 @@
 import { type ErrorCode, MokvError } from '../shared/errors.ts';
-import { google } from './gen/messages.js';
+import { google, type mokv } from './gen/messages.js';
 import { errorFromStatus, statusCodes as status, statusDetails } from './status.ts';
 
 /** The final gRPC status of a call. */
@@ -73,4 +73,9 @@ export function errorFromCallStatus({ code, details, trailers = [] }: CallStatus
       trailers.flatMap(([name, value]) => (name === key ? [Buffer.from(value, 'base64')] : [])),
   };
   return errorFromStatus(Object.assign(new Error(details), { code, details, metadata }));
+}
+
+/** Converts an error to a per-operation failure, with the same fields that a standalone call would return. */
+export function toFailure({ code, message, hint = '', metadata }: MokvError): mokv.v1.IFailure {
+  return { code, message, hint, metadata: { ...metadata } };
 }

@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
-import { readSmallFile } from '../shared/files/small-file.ts';
+import { readTextFile } from '../shared/files/small-file.ts';
 import { isPlainObject } from '../shared/formats/check-fields.ts';
 import { parseJson } from '../shared/formats/json.ts';
-import { decodeText } from '../shared/formats/text.ts';
 
 const hourMs = 60 * 60 * 1000;
 
@@ -85,8 +84,8 @@ const durationPattern = /^(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 
 async function readObject(path: string): Promise<JsonObject> {
-  const { bytes } = await readSmallFile(path, { bytesMax: profileBytesMax, isRegular: true });
-  const value = parseProfileJson(decodeText(bytes, path), path);
+  const text = await readTextFile(path, { bytesMax: profileBytesMax, isRegular: true });
+  const value = parseProfileJson(text, path);
   if (isPlainObject(value)) return value;
   throw profileError(path, 'expected a JSON object');
 }

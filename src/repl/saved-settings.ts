@@ -3,8 +3,7 @@ import { makePrivateDirectory, writeNewFile } from '../pki/private-file.ts';
 import { MokvError } from '../shared/errors.ts';
 import { wrapError } from '../shared/failures.ts';
 import { ignoreMissingFile } from '../shared/files/file-error.ts';
-import { readSmallFile } from '../shared/files/small-file.ts';
-import { decodeText } from '../shared/formats/text.ts';
+import { readTextFile } from '../shared/files/small-file.ts';
 import { splitText, wordsOf } from '../terminal/shell-words.ts';
 import { asDotCommand } from './interpreter/dot-commands.ts';
 import {
@@ -17,7 +16,8 @@ import {
 /** Reads the saved settings, one command per line, such as `.mode json`. Throws CONFIG for an invalid line. */
 export async function readSettings(path: string | undefined): Promise<Settings> {
   const settings = defaultSettings();
-  for (const words of wordsOf(splitText(await readText(path)).commands)) {
+  const text = path && (await readTextFile(path).catch(ignoreMissingFile));
+  for (const words of wordsOf(splitText(text ?? '').commands)) {
     try {
       applySetting(settings, asDotCommand(words) ?? words);
     } catch (error) {
@@ -26,12 +26,6 @@ export async function readSettings(path: string | undefined): Promise<Settings> 
     }
   }
   return settings;
-}
-
-async function readText(path: string | undefined): Promise<string> {
-  if (path === undefined) return '';
-  const file = await readSmallFile(path).catch(ignoreMissingFile);
-  return file ? decodeText(file.bytes, path) : '';
 }
 
 /** Saves the settings for the next session. */

@@ -1,3 +1,4 @@
+import { toFailure } from '../../api/error-status.ts';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { errorFromFailure } from '../../api/status.ts';
@@ -127,7 +128,7 @@ class BatchPart implements SentWrite {
     const error = new MokvError('UNAVAILABLE', message, {
       hint: 'it had no effect; send it again',
     });
-    this.#end({ failure: failureMessage(error) });
+    this.#end({ failure: toFailure(error) });
   }
 
   /** Discards a read's result, which has missed `write`. A follower rejects writes, but serves reads. */
@@ -158,7 +159,7 @@ class BatchPart implements SentWrite {
     const next = this.#writes.handleFailure(this, failure);
     this.next = next;
     if (next !== 'without id' && !canResume(next))
-      this.#end({ failure: failureMessage(explainUnsupported(next, 'increment')) });
+      this.#end({ failure: toFailure(explainUnsupported(next, 'increment')) });
   }
 
   /** Finalizes the result once retries have stopped. `last` is the error that failed the call. */
@@ -166,17 +167,13 @@ class BatchPart implements SentWrite {
     if (this.result !== undefined) return;
     const failure = this.next instanceof MokvError ? this.next : last;
     const outcome = this.#writes.finalError(this, failure);
-    this.result = { failure: failureMessage(outcome instanceof MokvError ? outcome : failure) };
+    this.result = { failure: toFailure(outcome instanceof MokvError ? outcome : failure) };
   }
 
   #end(result: mokv.v1.IOperationResult): void {
     this.result = result;
     this.#writes.close(this);
   }
-}
-
-function failureMessage({ code, message, hint, metadata }: MokvError): mokv.v1.IFailure {
-  return { code, message, hint: hint ?? '', metadata: { ...metadata } };
 }
 
 /** A range counts as all keys with its prefix. */

@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
-import { readSmallFile } from '../../shared/files/small-file.ts';
-import { decodeText, type TextPosition } from '../../shared/formats/text.ts';
+import { readTextFile } from '../../shared/files/small-file.ts';
+import type { TextPosition } from '../../shared/formats/text.ts';
 import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
@@ -15,11 +15,8 @@ const limits = {
 
 /** Reads the entries of a configuration file. Rejects with CONFIG or FILE_PERMISSION. */
 export async function readConfigFile(path: string): Promise<readonly ConfigEntry[]> {
-  const { bytes } = await readSmallFile(path, {
-    bytesMax: limits.configFileBytesMax,
-    isRegular: true,
-  });
-  return parseConfigText(decodeText(bytes, path), path);
+  const text = await readTextFile(path, { bytesMax: limits.configFileBytesMax, isRegular: true });
+  return parseConfigText(text, path);
 }
 
 /** An unvalidated scalar or list of scalars. */

@@ -81,7 +81,7 @@ describe('GossipNode', () => {
       'memberUpdate',
       'memberLeave',
     ]);
-    expect(one.node.transportStats().dropped).toEqual(new Map());
+    expect(one.log.lines.filter(({ facts }) => 'remote' in facts)).toEqual([]);
   });
 
   it('carries user events and queries to the application and back', async () => {

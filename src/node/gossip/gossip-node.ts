@@ -36,7 +36,6 @@ import {
   bindGossipSockets,
   type GossipSockets,
   GossipTransport,
-  type GossipTransportStats,
 } from './transport/gossip-transport.ts';
 import { formatIp } from './transport/ip-address.ts';
 import { Keyring } from './transport/keyring.ts';
@@ -187,10 +186,6 @@ export class GossipNode {
 
   status(): GossipStatus {
     return this.#gossip.status();
-  }
-
-  transportStats(): GossipTransportStats {
-    return this.#transport.stats();
   }
 
   /** The primary key is first. Empty if gossip is not encrypted. */

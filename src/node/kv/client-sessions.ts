@@ -1,3 +1,4 @@
+import { firstWhere } from '../../shared/binary-search.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type ByteString, bytesOf } from '../../shared/keys/byte-string.ts';
@@ -377,15 +378,8 @@ function findRequest(session: StoredSession, sequence: number): CompletedRequest
 
 /** Index of the first request whose sequence is at least `sequence`. Usually the end of the array. */
 function positionOf({ requests }: StoredSession, sequence: number): number {
-  let low = 0;
-  let high = requests.length;
-  if ((requests[high - 1]?.sequence ?? 0) < sequence) return high;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((requests[middle]?.sequence ?? 0) < sequence) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  if ((requests.at(-1)?.sequence ?? 0) < sequence) return requests.length;
+  return firstWhere(requests, (request) => request.sequence >= sequence);
 }
 
 /**

@@ -3,12 +3,13 @@ import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import {
   clusterVersionError,
   leaderChange,
-  leaderLost,
+  leaderLostError,
   notLeaderError,
   overloadError,
 } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { sum } from '../../shared/sum.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import { findUnsupportedFeature } from '../kv/commands/command-versions.ts';
@@ -221,7 +222,9 @@ export class Proposals {
     for (const [pendingIndex, all] of this.#pending) {
       if (pendingIndex > index) continue;
       this.#pending.delete(pendingIndex);
-      for (const pending of all) pending.reject(outcomeUnknownError());
+      const message =
+        'leadership was lost before the write was acknowledged: it may or may not have taken effect';
+      for (const pending of all) pending.reject(leaderLostError(message));
     }
   }
 
@@ -370,17 +373,6 @@ function supersededError(): MokvError {
   });
 }
 
-function outcomeUnknownError(): MokvError {
-  return new MokvError(
-    'OUTCOME_UNKNOWN',
-    'leadership was lost before the write was acknowledged: it may or may not have taken effect',
-    {
-      hint: 'read the key to check whether the write was applied',
-      metadata: { reason: leaderLost },
-    },
-  );
-}
-
 /** Estimates a command's size in the log. Used only to decide where to split batches. */
 function commandBytes(command: Command | TransactionOperation): number {
   switch (command.type) {
@@ -415,8 +407,4 @@ function commandBytes(command: Command | TransactionOperation): number {
     default:
       return 'key' in command ? command.key.length : 0;
   }
-}
-
-function sum<Part>(parts: readonly Part[], sizeOf: (part: Part) => number): number {
-  return parts.reduce((total, part) => total + sizeOf(part), 0);
 }

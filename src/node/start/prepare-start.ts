@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { readTextFile } from '../../shared/files/small-file.ts';
 import { describeRisk, type Risk, refusal } from '../../shared/safety-checks.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
@@ -23,7 +24,7 @@ import {
 } from '../security/managed/prepare-managed.ts';
 import { Revocations } from '../security/tls/revocations.ts';
 import { parseAclModel } from '../server/access/acl-model.ts';
-import { policyCopyPath, readRules, readText } from '../server/access/rule-files.ts';
+import { policyCopyPath, readRules } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner, rejectForeignData } from '../storage/node-file.ts';
@@ -182,7 +183,7 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
 }
 
 async function checkModel(file: string): Promise<void> {
-  parseAclModel(await readText(file), file);
+  parseAclModel(await readTextFile(file), file);
 }
 
 /** Validates the ACL policy file. `checkModel` has already validated the model file, so any error is in the policy. */

@@ -99,3 +99,10 @@ export function clusterVersionError(feature: string): MokvError {
 export function isStaleNodeError({ metadata }: MokvError): boolean {
   return metadata.reason === 'behind';
 }
+
+export function leaderLostError(message: string): MokvError {
+  return new MokvError('OUTCOME_UNKNOWN', message, {
+    hint: 'read the key to check whether the write was applied',
+    metadata: { reason: leaderLost },
+  });
+}

@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, promises, readSync, type Stats } from 'node:fs';
 import { MokvError } from '../errors.ts';
 import type { PemSource } from '../formats/pem.ts';
+import { decodeText } from '../formats/text.ts';
 import { toFileError } from './file-error.ts';
 
 const limits = {
@@ -101,4 +102,8 @@ class ReadBuffer {
     if (sizeBytes <= this.#bytesMax) return;
     throw new MokvError('CONFIG', `${this.#path} is larger than ${this.#bytesMax} bytes`);
   }
+}
+
+export async function readTextFile(path: string, options?: FileRules): Promise<string> {
+  return decodeText((await readSmallFile(path, options)).bytes, path);
 }

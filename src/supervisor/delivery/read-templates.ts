@@ -1,8 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { readSmallFile } from '../../shared/files/small-file.ts';
-import { decodeText } from '../../shared/formats/text.ts';
+import { readTextFile } from '../../shared/files/small-file.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { absolutePath, followLinks } from './follow-links.ts';
 import type { TemplateFile } from './output-files.ts';
@@ -36,7 +35,7 @@ export async function readTemplates(
     }
     if (identity) taken.add(identity);
     const { parseTemplate } = await import('../templates/parse-template.ts');
-    const text = decodeText((await readSmallFile(pair.source)).bytes, pair.source);
+    const text = await readTextFile(pair.source);
     files.push({ render: parseTemplate(text, pair.source, warn), target });
   }
   return files;

@@ -3,6 +3,7 @@ import { onAbort } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { compileContains, compilePattern } from '../../shared/keys/key-pattern.ts';
+import { sum } from '../../shared/sum.ts';
 import { foldersOf, type KeysQuery, nameOf, parseSearch } from '../lists/keys.ts';
 import { shownPage } from '../state/lists.ts';
 import { consistencyOf } from '../state/staleness.ts';
@@ -250,11 +251,7 @@ export class KeysPane {
     const page = pages.keepNewest(query, read);
     this.#shown = new Set(page.entries.map(nameOf));
     const isComplete = !page.more && !page.earlier;
-    if (isComplete)
-      this.#total = page.entries.reduce(
-        (sum, one) => sum + (one.type === 'group' ? one.keys : 1),
-        0,
-      );
+    if (isComplete) this.#total = sum(page.entries, (one) => (one.type === 'group' ? one.keys : 1));
     this.#publish(page, when);
     if (isComplete || this.#isCounted || page !== read) return page;
     const { count } = await client.count(

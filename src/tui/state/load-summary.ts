@@ -1,3 +1,4 @@
+import { sum } from '../../shared/sum.ts';
 import { formatMicros } from '../../shared/text/quantity.ts';
 import {
   type LoadBucket,
@@ -184,10 +185,6 @@ function ratesOf(
 function errorShareOf(loads: readonly OperationLoad[]): number {
   const total = sum(loads, ({ count }) => count);
   return sum(loads, ({ errors }) => errors) / Math.max(total, 1);
-}
-
-function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
-  return items.reduce((total, item) => total + numberOf(item), 0);
 }
 
 /** Formats a latency in microseconds. Zero means no data and is shown as "-". */

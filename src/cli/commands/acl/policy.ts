@@ -82,14 +82,8 @@ export const policyCommand: GroupDeclaration = {
       arguments: [fileArgument],
       flags: setFlags,
       timeout: '15s',
-      schema: (parts) => {
-        const { z, nodesSchemas } = parts;
-        return nodesSchemas({
-          changed: z.boolean().optional(),
-          digest: digestSchema(parts).optional(),
-          warnings: z.array(z.string()).optional(),
-        });
-      },
+      schema: (parts) =>
+        parts.nodesSchemas({ changed: parts.z.boolean().optional(), ...verdictShape(parts) }),
       action: setPolicy,
     }),
     validate: defineCommand({
@@ -97,13 +91,7 @@ export const policyCommand: GroupDeclaration = {
       examples: ['mokv acl policy validate policy.csv'],
       exitCodes: [0, 2, 4, 5, 6],
       arguments: [fileArgument],
-      schema: (parts) => {
-        const { z, nodesSchemas } = parts;
-        return nodesSchemas({
-          digest: digestSchema(parts).optional(),
-          warnings: z.array(z.string()).optional(),
-        });
-      },
+      schema: (parts) => parts.nodesSchemas(verdictShape(parts)),
       action: validatePolicy,
     }),
     diff: defineCommand({
@@ -211,6 +199,11 @@ async function readPolicyFile(context: CommandContext, file: string): Promise<st
       hint: "copy it directly to each node's policy file",
     },
   );
+}
+
+function verdictShape(parts: SchemaParts) {
+  const { z } = parts;
+  return { digest: digestSchema(parts).optional(), warnings: z.array(z.string()).optional() };
 }
 
 function digestSchema({ z }: SchemaParts) {

@@ -13,9 +13,9 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 it.each([
-  ['--nodes', '0', 'a number from 1 to 7'],
-  ['--nodes', '8', 'a number from 1 to 7'],
-  ['--nodes', 'three', 'a number from 1 to 7'],
+  ['--nodes', '0', 'an integer from 1 to 7'],
+  ['--nodes', '8', 'an integer from 1 to 7'],
+  ['--nodes', 'three', 'an integer from 1 to 7'],
   ['--port', '0', 'a port from 1 to 65465'],
   ['--port', '65466', 'a port from 1 to 65465'],
 ])('%s %s is rejected before anything is created', async (flag, value, rule) => {

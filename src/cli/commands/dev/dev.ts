@@ -15,7 +15,7 @@ import {
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
-import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
+import { flag, numberUpTo, type OptionsOf } from '../../framework/arguments/flags.ts';
 import {
   type CommandContext,
   defineCommand,
@@ -55,7 +55,7 @@ interface RunningCluster {
 const flags = [
   flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
   flag('--repl', 'open the REPL'),
-  flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', parseCount),
+  flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', numberUpTo(limits.nodesMax)),
   flag('--port <port>', 'base port; each node gets ten ports (defaults to free ports)', parsePort),
   flag('--keep <directory>', 'keep the data in this directory and reuse it on the next run'),
   flag('--tokens', 'also enable token and password authentication'),
@@ -94,11 +94,6 @@ export const command = defineCommand({
   traits: ({ repl }) => (repl ? replTraits : {}),
   action: dev,
 });
-
-function parseCount(text: string): number {
-  if (/^[1-7]$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`Expected a number from 1 to ${limits.nodesMax}.`);
-}
 
 function parsePort(text: string): number {
   const port = Number(text);

@@ -3,6 +3,7 @@ import { dirname } from 'node:path/posix';
 import { InvalidArgumentError } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { checkKey, checkText } from '../../../shared/keys/check-key.ts';
+import { kebabCase } from '../../../shared/text/kebab-case.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { TemplatePaths } from '../../../supervisor/delivery/read-templates.ts';
 import type { Hook } from '../../../supervisor/process/run-hook.ts';
@@ -257,12 +258,8 @@ function checkFlagDependencies(options: RunOptions, hasProgram: boolean): void {
   ];
   for (const [names, what, isSatisfied] of needs) {
     const given = names.find((name) => options[name] !== undefined);
-    if (given && !isSatisfied) throw usageError(`${toFlagName(given)} requires ${what}`);
+    if (given && !isSatisfied) throw usageError(`--${kebabCase(given)} requires ${what}`);
   }
-}
-
-function toFlagName(option: string): string {
-  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function usageError(message: string, hint = "run 'mokv run --help' for examples"): MokvError {

@@ -193,7 +193,7 @@ export interface GossipTransportEvent {
 }
 
 /** Counters since startup. */
-export interface GossipTransportStats {
+interface GossipTransportStats {
   readonly packetsReceived: number;
 
   readonly streamsOpen: number;

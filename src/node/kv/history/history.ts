@@ -1,3 +1,4 @@
+import { firstWhere } from '../../../shared/binary-search.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { KeyRange } from '../key-range.ts';
 import { timeOf } from '../stamp.ts';
@@ -224,14 +225,8 @@ export class RecentChanges implements History {
 }
 
 function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
-  let low = 0;
-  let high = blocks.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((blocks[middle] as HistoryBlock).last < revision) low = middle + 1;
-    else high = middle;
-  }
-  return (blocks[low] as HistoryBlock).eventsAt(revision);
+  const block = blocks[firstWhere(blocks, ({ last }) => last >= revision)] ?? blocks.at(-1);
+  return (block as HistoryBlock).eventsAt(revision);
 }
 
 /** A run of revisions during which the clock never moved backward, so their timestamps are sorted. */

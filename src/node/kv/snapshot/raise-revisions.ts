@@ -1,3 +1,4 @@
+import { firstWhere } from '../../../shared/binary-search.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { revisionMax } from '../commands/command-message.ts';
 import { noHistory } from '../history/history.ts';
@@ -67,11 +68,5 @@ function* modRevisionsOf(items: Items): Generator<number> {
 }
 
 function countAbove(sorted: Float64Array, number: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) > number) high = middle;
-    else low = middle + 1;
-  }
-  return sorted.length - low;
+  return sorted.length - firstWhere(sorted, (one) => one > number);
 }

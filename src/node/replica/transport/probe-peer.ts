@@ -8,8 +8,7 @@ import type { Random } from '../../../shared/random.ts';
 import type { PreVote, RaftRequest, RaftResponse } from '../../raft/messages.ts';
 import { type DialedConnection, dialPeer, type Peer } from './dial-peer.ts';
 import { encodeRequest } from './request-codec.ts';
-import { decodeResponse } from './response-codec.ts';
-import { ResponseParser } from './rpc-parser.ts';
+import { readResponse } from './snapshot-stream.ts';
 import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
@@ -89,19 +88,10 @@ function sendPreVote(socket: Duplex, preVote: PreVote): Promise<RaftResponse> {
     const fail = (reason: string): void => reject(new MokvError('UNAVAILABLE', reason));
     socket.on('error', (error) => fail(messageOf(error)));
     socket.on('close', () => fail('the peer closed the connection'));
-    const parser = new ResponseParser();
-    socket.on('data', (chunk: Buffer) => {
-      try {
-        parser.push(chunk);
-        const frame = parser.next();
-        if (frame === undefined) return;
-        const response = decodeResponse(frame, preVote);
-        if (response.type === 'answered') resolve(response.message);
-        else fail(response.reason);
-      } catch (error) {
-        reject(error);
-      }
-    });
+    readResponse(socket, preVote).then((response) => {
+      if (response.type === 'answered') resolve(response.message);
+      else fail(response.reason);
+    }, reject);
     socket.write(encodeRequest(preVote));
   });
 }

@@ -1,4 +1,4 @@
-import { constants, type X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
@@ -6,6 +6,7 @@ import { messageOf } from '../../../shared/errors.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
+import { withoutResumption } from '../../runtime/tls-protocol.ts';
 import { configureSocket } from './dial-peer.ts';
 import { acceptHandshake } from './plaintext-handshake.ts';
 import { callsProtocol, mokvProtocol, type TransportSecurity } from './transport-security.ts';
@@ -77,7 +78,7 @@ export class RaftListener {
       return;
     }
     const options = this.#options.security.listenerOptions();
-    if (options !== this.#secureOptions) this.#server.setSecureContext(strict(options));
+    if (options !== this.#secureOptions) this.#server.setSecureContext(withoutResumption(options));
     this.#secureOptions = options;
     this.#trackHandshake(socket, 'connection closed during the TLS handshake');
     this.#server.emit('connection', socket);
@@ -91,7 +92,7 @@ export class RaftListener {
 
   #createServer(security: TransportSecurity): Server {
     const server = createServer({
-      ...strict(security.listenerOptions()),
+      ...withoutResumption(security.listenerOptions()),
       // In order of preference: the first protocol that the peer also offers is selected.
       ALPNProtocols: [callsProtocol, mokvProtocol],
       requestCert: true,
@@ -226,14 +227,6 @@ function findRejectionReason(
     );
   }
   return security.rejectionReason(certificate) ?? security.revocationReason(socket);
-}
-
-/** Disables session tickets, so that a peer presents its certificate on every connection and revocation is detected. */
-function strict(options: SecureContextOptions): SecureContextOptions {
-  return {
-    ...options,
-    secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-  };
 }
 
 function formatRemote(socket: Socket): string {

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { LinkedAbortController, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { SnapshotMeta } from '../../raft/entry.ts';
-import type { InstallSnapshot } from '../../raft/messages.ts';
+import type { InstallSnapshot, RaftRequest } from '../../raft/messages.ts';
 import { encodeRequest } from './request-codec.ts';
 import { type DecodedResponse, decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
@@ -103,7 +103,8 @@ async function writeFile(
     throw new MokvError('CORRUPT', `snapshot size mismatch: expected ${sizeBytes} bytes`);
 }
 
-function readResponse(socket: Duplex, request: InstallSnapshot): Promise<DecodedResponse> {
+/** Reads the response on a connection that carries one request. Never settles if the connection closes first. */
+export function readResponse(socket: Duplex, request: RaftRequest): Promise<DecodedResponse> {
   const parser = new ResponseParser();
   return new Promise((resolve, reject) => {
     socket.on('data', (chunk: Buffer) => {

@@ -1,4 +1,5 @@
 import type { MokvError } from '../../../shared/errors.ts';
+import { sum } from '../../../shared/sum.ts';
 import type { HistoryState } from '../../kv/history/history.ts';
 import type { Store } from '../../kv/store.ts';
 import { estimateUnsharedBytes, type Tree } from '../../kv/tree/unshared-bytes.ts';
@@ -211,10 +212,7 @@ export class ViewMeter {
 
   #estimate(trees: readonly Tree[], others: readonly Tree[], seed: number): number {
     const strideBytes = Math.max(sizeOf(trees) / limits.samplesMax, this.#strideBytesMin);
-    return trees.reduce(
-      (sum, tree) => sum + estimateUnsharedBytes(tree, others, strideBytes, seed),
-      0,
-    );
+    return sum(trees, (tree) => estimateUnsharedBytes(tree, others, strideBytes, seed));
   }
 }
 
@@ -223,7 +221,7 @@ export function totalOf({ cached, readers, draining, history }: Usage): number {
 }
 
 export function sizeOf(trees: readonly Tree[]): number {
-  return trees.reduce((sum, { root }) => sum + root.memoryBytes, 0);
+  return sum(trees, ({ root }) => root.memoryBytes);
 }
 
 function treesOfAll(views: readonly (TrackedView | undefined)[]): Tree[] {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { readTextFile } from '../../../shared/files/small-file.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
@@ -14,7 +15,6 @@ import {
   type Rules,
   readRuleFiles,
   readRules,
-  readText,
   writeChanges,
 } from './rule-files.ts';
 
@@ -132,7 +132,7 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
       );
     });
   const compile = async ({ policy, model, checkWritable }: NewRules): Promise<Rules> => {
-    const text = { ...files, policy, model: model ?? (await readText(files.modelFile)) };
+    const text = { ...files, policy, model: model ?? (await readTextFile(files.modelFile)) };
     // Attribute errors to the submitted policy, not to this node's policy file.
     const next = await compileRules({ ...text, policyFile: 'the new policy' }, rules.text.policy);
     if (checkWritable) await plannedChanges(text);
@@ -172,7 +172,8 @@ async function recordActivePolicy(
   { policy, text }: Rules,
 ): Promise<void> {
   for (const warning of policy.file.warnings) log.warn({ warning }, 'access control policy');
-  if (copyFile === undefined || (await readText(copyFile).catch(() => '')) === text.policy) return;
+  if (copyFile === undefined || (await readTextFile(copyFile).catch(() => '')) === text.policy)
+    return;
   await writeChanges([{ file: copyFile, content: text.policy }]).catch((error: unknown) =>
     log.warn({ reason: messageOf(error) }, 'no copy of the policy is kept'),
   );

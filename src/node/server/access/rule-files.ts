@@ -3,8 +3,7 @@ import { dirname, join } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { type Replacement, replaceFiles } from '../../../shared/files/replace-files.ts';
-import { readSmallFile } from '../../../shared/files/small-file.ts';
-import { decodeText } from '../../../shared/formats/text.ts';
+import { readTextFile } from '../../../shared/files/small-file.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { clusterObject } from './policy-file.ts';
 
@@ -22,8 +21,8 @@ export async function readRules(files: RuleFiles): Promise<Rules> {
 }
 
 export async function readRuleFiles({ modelFile, policyFile }: RuleFiles): Promise<PolicyText> {
-  const model = await readText(modelFile);
-  return { modelFile, policyFile, model, policy: await readText(policyFile) };
+  const model = await readTextFile(modelFile);
+  return { modelFile, policyFile, model, policy: await readTextFile(policyFile) };
 }
 
 /**
@@ -54,11 +53,6 @@ export async function compileRules(text: PolicyText, before = ''): Promise<Rules
   return { text, policy };
 }
 
-export async function readText(file: string): Promise<string> {
-  const { bytes } = await readSmallFile(file);
-  return decodeText(bytes, file);
-}
-
 /** Path to a copy of the active policy, for manual recovery if the policy file is lost. Never loaded at startup. */
 export function policyCopyPath(dataDir: string): string {
   return join(dataDir, 'last-policy.csv');
@@ -76,7 +70,7 @@ export async function plannedChanges(text: PolicyText): Promise<readonly FileCha
     { file: text.modelFile, content: text.model },
     { file: text.policyFile, content: text.policy },
   ]) {
-    if ((await readText(change.file).catch(() => undefined)) === change.content) continue;
+    if ((await readTextFile(change.file).catch(() => undefined)) === change.content) continue;
     await assertWritable(change.file);
     changes.push(change);
   }

@@ -1,6 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { loadOf } from '../../../shared/cluster/client-load.ts';
 import { textOf } from '../../../shared/keys/byte-string.ts';
+import { sum } from '../../../shared/sum.ts';
 import type { Policy } from '../access/policy.ts';
 import type { Measurement } from '../activity/client-activity.ts';
 import type { ClientLoad, KeySample } from '../activity/client-load.ts';
@@ -84,8 +85,6 @@ function* sumLoads(
   loads: readonly ClientLoad[],
   viewer: Viewer,
 ): Generator<void, mokv.v1.IClientReport> {
-  const sum = (countOf: (load: ClientLoad) => number): number =>
-    loads.reduce((total, load) => total + countOf(load), 0);
   const latencies: Record<string, number> = {};
   const [used, watched] = [new KeyTally(viewer), new KeyTally(viewer)];
   for (const load of loads) {
@@ -95,13 +94,13 @@ function* sumLoads(
     yield watched.add(load.watched);
   }
   return {
-    requests: sum(({ requests }) => requests),
-    errors: sum(({ errors }) => errors),
-    receivedBytes: sum(({ receivedBytes }) => receivedBytes),
-    sentBytes: sum(({ sentBytes }) => sentBytes),
-    connections: sum(({ connections }) => connections),
-    watches: sum((load) => load.watched.total),
-    leases: sum(({ leases }) => leases),
+    requests: sum(loads, ({ requests }) => requests),
+    errors: sum(loads, ({ errors }) => errors),
+    receivedBytes: sum(loads, ({ receivedBytes }) => receivedBytes),
+    sentBytes: sum(loads, ({ sentBytes }) => sentBytes),
+    connections: sum(loads, ({ connections }) => connections),
+    watches: sum(loads, (load) => load.watched.total),
+    leases: sum(loads, ({ leases }) => leases),
     latencies,
     used: used.top,
     watched: watched.top,

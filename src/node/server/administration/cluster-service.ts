@@ -5,6 +5,7 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
+import { sum } from '../../../shared/sum.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { toCoverageMessage } from '../../kv/restored-coverage.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
@@ -100,7 +101,17 @@ async function relayedStatus(
 
 function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
-  const memberOf = ({ id }: { readonly id: string }) => ({ member: id });
+  const memberRpc = (
+    method: typeof clusterService.promoteMember,
+    change: (id: string) => Promise<unknown>,
+  ) =>
+    unary({
+      method,
+      onLeader: true,
+      requires,
+      audit: { type: 'admin', objectOf: ({ id }) => ({ member: id }) },
+      handle: ({ id }) => change(id).then(() => ({})),
+    });
   return [
     unary({
       method: clusterService.addMember,
@@ -115,36 +126,9 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         return {};
       },
     }),
-    unary({
-      method: clusterService.promoteMember,
-      onLeader: true,
-      requires,
-      audit: { type: 'admin', objectOf: memberOf },
-      handle: async ({ id }) => {
-        await membership.promote(id);
-        return {};
-      },
-    }),
-    unary({
-      method: clusterService.demoteMember,
-      onLeader: true,
-      requires,
-      audit: { type: 'admin', objectOf: memberOf },
-      handle: async ({ id }) => {
-        await membership.demote(id);
-        return {};
-      },
-    }),
-    unary({
-      method: clusterService.removeMember,
-      onLeader: true,
-      requires,
-      audit: { type: 'admin', objectOf: memberOf },
-      handle: async ({ id }) => {
-        await membership.remove(id, true);
-        return {};
-      },
-    }),
+    memberRpc(clusterService.promoteMember, (id) => membership.promote(id)),
+    memberRpc(clusterService.demoteMember, (id) => membership.demote(id)),
+    memberRpc(clusterService.removeMember, (id) => membership.remove(id, true)),
     unary({
       method: clusterService.transferLeadership,
       onLeader: true,
@@ -261,10 +245,8 @@ function statusResponse(
 }
 
 function countOperations(buckets: readonly StatisticsBucket[]): number {
-  const counts = buckets.flatMap(({ operations }) =>
-    operations.map(({ count, errors, refused }) => count - errors - (refused ?? 0)),
-  );
-  return counts.reduce((sum, count) => sum + count, 0);
+  const all = buckets.flatMap(({ operations }) => operations);
+  return sum(all, ({ count, errors, refused }) => count - errors - (refused ?? 0));
 }
 
 function peerProgress(peer: PeerStatus): mokv.v1.IPeerProgress {

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { ChurningMap } from '../../../shared/churning-map.ts';
-import { leaderChange, leaderLost } from '../../../shared/cluster/leader-errors.ts';
+import { leaderChange, leaderLostError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { onRetired } from '../../runtime/retired-connection.ts';
 import {
@@ -172,9 +172,5 @@ export class LeaderConnection {
 
 export function leaderLostFailure(peer: string, reason: string): LeaderCallResult {
   const message = `lost the connection to leader ${peer} (${reason}): the call may or may not have taken effect`;
-  const details = {
-    hint: 'read the key to check whether the write was applied',
-    metadata: { reason: leaderLost },
-  };
-  return toFailureResult(new MokvError('OUTCOME_UNKNOWN', message, details));
+  return toFailureResult(leaderLostError(message));
 }

@@ -1,4 +1,3 @@
-import { constants } from 'node:crypto';
 import { Socket } from 'node:net';
 import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
 import { isUserName } from '../../../shared/cluster/names.ts';
@@ -6,6 +5,7 @@ import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
+import { withoutResumption } from '../../runtime/tls-protocol.ts';
 import type { FailedAttempt } from '../access/rejected-credential.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
 import type { AuditRecorder } from '../audit.ts';
@@ -72,7 +72,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     { peer: string | undefined; presented: ClientChain | undefined }
   >();
   const listening: TlsOptions = {
-    ...tlsOptions(options.credentials),
+    ...withoutResumption(options.credentials),
     requestCert: true,
     // Capture the client's address and certificate chain from ALPNCallback, the only hook where Node exposes the socket
     // before the handshake completes. Afterwards, a rejected socket no longer has its certificate or remote address,
@@ -120,7 +120,7 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
       Object.assign(tls, { rejectUnauthorized: !options.interceptor.users?.acceptsTokens });
       tls.emit('connection', withChunkedHello(socket));
     },
-    replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),
+    replaceCredentials: (credentials) => tls.setSecureContext(withoutResumption(credentials)),
     close: (grace) => drain(server, sockets, grace),
   };
 }
@@ -191,13 +191,6 @@ function readPiece(
   bytes = Math.min(this.readableLength, limits.helloPieceBytes),
 ): Buffer | null {
   return Socket.prototype.read.call(this, bytes);
-}
-
-function tlsOptions(credentials: TlsCredentials): TlsOptions {
-  return {
-    ...credentials,
-    secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-  };
 }
 
 /** A key that matches a TLS socket to its underlying TCP socket, which Node does not expose. */

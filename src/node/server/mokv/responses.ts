@@ -1,3 +1,4 @@
+import { toFailure } from '../../../api/error-status.ts';
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
@@ -158,12 +159,6 @@ export function toRecordedResult(
       // Commands that carry a request ID never produce these outcomes.
       return undefined;
   }
-}
-
-/** Converts an error to a per-operation failure, with the same fields that a standalone call would return. */
-export function toFailure(error: MokvError): mokv.v1.IFailure {
-  const { code, message, hint = '', metadata } = error;
-  return { code, message, hint, metadata: { ...metadata } };
 }
 
 export function txnTooLarge(bytes: number, revision: number): MokvError {

@@ -6,6 +6,7 @@ import {
 } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { sum } from '../../../shared/sum.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
@@ -177,9 +178,7 @@ function addedBytes(node: LocalNode, command: Command | TransactionOperation): n
     case 'grantLease':
       return 1;
     case 'txn':
-      return command.success
-        .concat(command.failure)
-        .reduce((sum, one) => sum + addedBytes(node, one), 0);
+      return sum([...command.success, ...command.failure], (one) => addedBytes(node, one));
     default:
       return 0;
   }

@@ -7,6 +7,7 @@ import {
   isWholeNumber,
   mustBe,
 } from '../../../shared/formats/check-fields.ts';
+import { kebabCase } from '../../../shared/text/kebab-case.ts';
 import { isOtherSpelling, isTypo, nearestName } from '../../../shared/text/nearest-name.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { configFileKey, configKeyNames } from '../../config/config-keys.ts';
@@ -99,7 +100,7 @@ export function checkOptions(options: EmbeddedNodeOptions): void {
 function isLikelyMistake(given: Readonly<Record<string, unknown>>, name: string): boolean {
   const { config } = given;
   if (!isPlainObject(config)) return true;
-  const flag = asFlag(name);
+  const flag = kebabCase(name);
   const isMissingKey = keyNames.includes(flag) && !(flag in config);
   return isMissingKey || findIntendedField(given, name, checks) !== undefined;
 }
@@ -117,13 +118,8 @@ function hasLogMethods(value: unknown): boolean {
   return isPlainObject(value) && logLevels.every((level) => typeof value[level] === 'function');
 }
 
-/** Converts a camelCase name such as `rpcPort` to the flag name `rpc-port`. */
-function asFlag(name: string): string {
-  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-}
-
 function unknownOption(name: string): MokvError {
-  const flag = asFlag(name);
+  const flag = kebabCase(name);
   const names = Object.keys(checks);
   const nearest = flag === 'rpc-port' ? 'port' : nearestName(name, names);
   let advice = `valid options are ${names.join(', ')}`;

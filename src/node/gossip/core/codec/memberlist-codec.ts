@@ -144,7 +144,7 @@ export function decodeMessage(bytes: Uint8Array): MemberlistMessage {
   }
 }
 
-function encodeWithType<T>(type: number, codec: Codec<T>, value: T): Buffer {
+export function encodeWithType<T>(type: number, codec: Codec<T>, value: T): Buffer {
   return Buffer.concat([Buffer.of(type), encode(codec, value)]);
 }
 

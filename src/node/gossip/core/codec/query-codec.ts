@@ -12,6 +12,7 @@ import {
 import { parseEndpoint } from '../endpoint.ts';
 import type { ConflictResponse, KeyResponse, Query, QueryFilter } from '../messages.ts';
 import { bytesOrNil, clampedUint64, listOrNil, name, u32 } from './fields.ts';
+import { encodeWithType } from './memberlist-codec.ts';
 
 const limits = { filtersMax: 256, namesMax: 4096, tagsMax: 512, keysMax: 1024 } as const;
 
@@ -78,19 +79,15 @@ export function decodeQuery(body: Uint8Array): Query {
 function encodeFilter(filter: QueryFilter): Uint8Array {
   switch (filter.type) {
     case 'nodes':
-      return encodeWithType(filterTypes.nodes, encode(nodesFilter, filter.names));
+      return encodeWithType(filterTypes.nodes, nodesFilter, filter.names);
     case 'tag':
-      return encodeWithType(
-        filterTypes.tag,
-        encode(tagFilter, { Expr: filter.expression, Tag: filter.tag }),
-      );
+      return encodeWithType(filterTypes.tag, tagFilter, {
+        Expr: filter.expression,
+        Tag: filter.tag,
+      });
     case 'unknown':
       return filter.bytes;
   }
-}
-
-function encodeWithType(type: number, body: Uint8Array): Buffer {
-  return Buffer.concat([Buffer.of(type), body]);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../../../shared/binary-search.ts';
 import { invariant } from '../../../../shared/invariant.ts';
 import { copyBytes } from '../endpoint.ts';
 
@@ -142,18 +143,4 @@ function findPosition(tier: readonly Broadcast[], { id, bytes }: Broadcast): num
     if (other.bytes.length !== bytes.length) return other.bytes.length < bytes.length;
     return other.id <= id;
   });
-}
-
-/** Binary search. The predicate must be false up to some index and true from there on. */
-function firstWhere(tier: readonly Broadcast[], predicate: (item: Broadcast) => boolean): number {
-  let low = 0;
-  let high = tier.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const item = tier[middle];
-    invariant(item !== undefined, 'the broadcast index must be within the bounds of its tier');
-    if (predicate(item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

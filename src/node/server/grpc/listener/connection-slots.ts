@@ -176,20 +176,12 @@ function scaleLimits(connectionsMax: number, wanted: ConnectionLimits): Connecti
 
 export function tooManyConnections({ limit, open, isMemoryLimited }: ConnectionUsage): MokvError {
   const scope = limit === 'connections-max' ? '' : ' from this address';
-  if (isMemoryLimited) {
-    return new MokvError(
-      'RESOURCE_EXHAUSTED',
-      `too many connections${scope}: ${open} are open, the most that fit in memory alongside the store and watches`,
-      {
-        hint: 'close unused connections, try another server, shrink the store, or raise memory-max',
-      },
-    );
-  }
-  return new MokvError(
-    'RESOURCE_EXHAUSTED',
-    `too many connections${scope}: ${open} are open, the maximum allowed by ${limit}`,
-    {
-      hint: `close unused connections, or raise ${limit} along with the node's memory and open file limit`,
-    },
-  );
+  const cap = isMemoryLimited
+    ? 'the most that fit in memory alongside the store and watches'
+    : `the maximum allowed by ${limit}`;
+  const hint = isMemoryLimited
+    ? 'close unused connections, try another server, shrink the store, or raise memory-max'
+    : `close unused connections, or raise ${limit} along with the node's memory and open file limit`;
+  const message = `too many connections${scope}: ${open} are open, ${cap}`;
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint });
 }

@@ -1,10 +1,11 @@
+import { toFailure } from '../../../../api/error-status.ts';
 import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import { invalid } from '../../errors.ts';
 import { throwResponseLost } from '../../memory/call-memory.ts';
 import type { Caller } from '../../store/key-access.ts';
-import { itemBytesOf, resultBytesOf, toFailure, txnTooLarge } from '../responses.ts';
+import { itemBytesOf, resultBytesOf, txnTooLarge } from '../responses.ts';
 import { type ExecutorFactory, executeAll } from './operation-executor.ts';
 
 const limits = {

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { toFailure } from '../../../../api/error-status.ts';
 import { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import {
@@ -21,7 +22,6 @@ import { limits as frameLimits } from '../../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Caller } from '../../store/key-access.ts';
-import { toFailure } from '../responses.ts';
 import { batchResponse, limitResults } from './batch.ts';
 import {
   type BatchContext,

@@ -1,3 +1,4 @@
+import { toFailure } from '../../../../api/error-status.ts';
 import type { api, mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { ByteString } from '../../../../shared/keys/byte-string.ts';
@@ -8,7 +9,7 @@ import type { Caller, KeyAccess } from '../../store/key-access.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
 import { accessesIfValid } from '../key-rpc.ts';
 import { isPlainRead, toBatchOperation, toConsistency } from '../requests.ts';
-import { resultBytesOf, toFailure, toGetResponse } from '../responses.ts';
+import { resultBytesOf, toGetResponse } from '../responses.ts';
 import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
