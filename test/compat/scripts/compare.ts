@@ -17,7 +17,7 @@ export function compareOutcomes(
     return { aspect: 'exit code', detail: `${released.code} became ${current.code}` };
   const stored = compareStores(released.store, current.store);
   if (stored) return { aspect: 'stored data', detail: stored };
-  const output = compareOutput(released.stdout, current.stdout);
+  const output = compareOutput(step, released.stdout, current.stdout);
   return output ? { aspect: 'output', detail: output } : undefined;
 }
 
@@ -40,10 +40,10 @@ export function compareStores(released: Store, current: Store): string | undefin
   return `revision ${released.revision} became ${current.revision}`;
 }
 
-function compareOutput(released: string, current: string): string | undefined {
+function compareOutput({ isReport }: Step, released: string, current: string): string | undefined {
   if (released === current) return undefined;
   const [was, is] = [released, current].map(parseOutput);
-  return findLoss(was, is, 'stdout');
+  return (isReport ? findLostField : findLoss)(was, is, 'stdout');
 }
 
 /** Returns one JSON document, or else the lines, each of which may be JSON. */
@@ -73,6 +73,18 @@ function findLoss(was: unknown, is: unknown, path: string): string | undefined {
   if (was.length !== is.length) return loss;
   return Object.keys(was)
     .map((name) => findLoss(was[name], is[name], `${path}.${name}`))
+    .find(Boolean);
+}
+
+/** Like `findLoss`, but compares only types. Any value may be null, and the first item stands for its list. */
+function findLostField(was: unknown, is: unknown, path: string): string | undefined {
+  if (was === null || is === null) return undefined;
+  if (typeof was !== typeof is || Array.isArray(was) !== Array.isArray(is))
+    return `${path}: ${JSON.stringify(was)} became ${JSON.stringify(is)}`;
+  if (!isContainer(was) || !isContainer(is)) return undefined;
+  return Object.keys(was)
+    .filter((name) => !Array.isArray(is) || (name === '0' && is.length > 0))
+    .map((name) => findLostField(was[name], is[name], `${path}.${name}`))
     .find(Boolean);
 }
 

@@ -2,10 +2,11 @@ import { releasedProgram } from '../../support/processes/released-build.ts';
 import { compareOutcomes, compareStores } from './compare.ts';
 import type { Divergence, PastStep } from './divergence.ts';
 import { isExcused } from './exceptions.ts';
-import { Script } from './generator/script.ts';
+import { AdministrationScript } from './generator/administration.ts';
+import { DeploymentScript } from './generator/deployment.ts';
 import { Installation } from './installation.ts';
 import type { Release } from './release.ts';
-import { type Step, type Store, type Write, writesBetween } from './step.ts';
+import { type Script, type Step, type Store, type Write, writesBetween } from './step.ts';
 import { formatStep, formatWrites } from './transcript.ts';
 
 export interface ScriptOptions {
@@ -13,7 +14,10 @@ export interface ScriptOptions {
   /** Path to the mokv.js under test. */
   readonly program: string;
   readonly seed: number;
-  readonly steps: number;
+  readonly kind: 'deployment' | 'administration';
+  readonly isAtTerminal: boolean;
+  /** Ends the script early. A deployment has no other end. */
+  readonly steps?: number;
 }
 
 /** Exit codes other than 0 that are a command's answer rather than a failure. */
@@ -23,19 +27,26 @@ const emptyStore: Store = { revision: 0, keys: new Map() };
 
 /** Runs a random script with a release and the build under test. Returns the differences that no exception explains. */
 export async function findBreaks(options: ScriptOptions): Promise<Divergence[]> {
-  const { release, program, seed } = options;
-  const script = new Script(release, seed);
+  const { release, program, seed, kind, isAtTerminal, steps = Number.POSITIVE_INFINITY } = options;
+  const isDeployment = kind === 'deployment';
+  const script: Script = isDeployment
+    ? new DeploymentScript(release, seed, isAtTerminal)
+    : new AdministrationScript(release, seed);
+  const hasBackups = !isDeployment && release.supports(['serve', '--backup-dir']);
+  const setting = { hasTls: !isDeployment, hasBackups, isAtTerminal };
   const breaks: Divergence[] = [];
   let store = emptyStore;
   // Once the stores differ, continue on new nodes that both have the release's data.
-  for (let steps = 0; steps < options.steps; ) {
-    await using released = await Installation.start(await releasedProgram(release.commit));
-    await using current = await Installation.start(program);
+  for (let done = 0; done < steps; ) {
+    await using released = await Installation.start(await releasedProgram(release.commit), setting);
+    await using current = await Installation.start(program, setting);
     const pair = new Pair(release, released, current);
     await pair.write(writesBetween(emptyStore, store));
-    for (; steps < options.steps && pair.isAligned; steps += 1) {
+    for (; done < steps && pair.isAligned; done += 1) {
       await pair.write(script.nextWrites(pair.store));
-      const divergence = await pair.run(script.nextStep(pair.store));
+      const step = script.nextStep(pair.store);
+      if (step === undefined) return breaks;
+      const divergence = await pair.run(step);
       if (divergence && !isExcused(divergence)) breaks.push(divergence);
     }
     store = pair.store;
@@ -86,10 +97,9 @@ class Pair {
     };
     this.store = released.store;
     this.isAligned = compareStores(released.store, current.store) === undefined;
-    if (hasWritten) {
-      this.#past.push({ step, before, after: released.store });
-      this.#transcript.push(formatStep(step));
-    }
+    if (hasWritten) this.#past.push({ step, before, after: released.store });
+    // A report may come from a command that changes users or files.
+    if (hasWritten || step.isReport) this.#transcript.push(formatStep(step));
     return divergence;
   }
 }

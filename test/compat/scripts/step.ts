@@ -1,3 +1,10 @@
+export interface Script {
+  /** What other clients write before the next step. */
+  nextWrites(store: Store): Write[];
+  /** Returns undefined at the end of the script. */
+  nextStep(store: Store): Step | undefined;
+}
+
 /** One run of the command line. */
 export interface Step {
   readonly args: readonly string[];
@@ -10,6 +17,10 @@ export interface Step {
   readonly input?: Input;
   /** The maps in the lists of the input. */
   readonly items?: readonly ListItem[];
+  /** Whether the output has measurements and IDs, so that only its JSON fields and their types are stable. */
+  readonly isReport?: boolean;
+  /** Whether the command goes to a second node, which starts empty and saves no backups. */
+  readonly isOnScratchNode?: boolean;
 }
 
 /** A file, or a directory of files, as a user or another tool would write it. */

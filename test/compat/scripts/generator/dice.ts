@@ -25,6 +25,11 @@ export class Dice {
     return this.pick(choices.flatMap(([weight, item]) => Array<Item>(weight).fill(item)));
   }
 
+  shuffle<Item>(items: readonly Item[]): Item[] {
+    const left = [...items];
+    return items.flatMap(() => left.splice(this.between(0, left.length - 1), 1));
+  }
+
   repeat<Item>(min: number, max: number, create: () => Item): Item[] {
     return Array.from({ length: this.between(min, max) }, create);
   }

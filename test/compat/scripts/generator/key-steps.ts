@@ -1,3 +1,4 @@
+import type { Step } from '../step.ts';
 import {
   newKey,
   outputFlags,
@@ -22,6 +23,19 @@ export const set: StepWriter = (scene) => {
   if (dice.chance(0.6)) return { args: ['set', key, randomValue(dice), ...flags] };
   const stdin = dice.pick(['', randomValue(dice), `${randomValue(dice)}\n`]);
   return { args: ['set', key, ...dice.maybe(0.5, '-'), ...flags], stdin };
+};
+
+/** A write that is meant as typed, but looks like a mistake to a safety check. */
+export const suspiciousWrite: StepWriter = (scene) => {
+  const { dice, prefix } = scene;
+  const key = someKey(scene);
+  return dice.pick<Step>([
+    { args: ['set', key, '@empty.txt', ...writeFlags(scene)], files: { 'empty.txt': '' } },
+    { args: ['set', key, '{user:42}', ...writeFlags(scene)] },
+    { args: ['set', `${prefix}env=prod`, 'tier=web', ...writeFlags(scene)] },
+    { args: [dice.pick(['copy', 'rename']), key, `${prefix}old/`, '--overwrite'] },
+    { args: ['repl', '-c', `set ${prefix}job& 1`] },
+  ]);
 };
 
 export const get: StepWriter = (scene) => {

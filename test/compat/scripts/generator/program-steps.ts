@@ -112,3 +112,11 @@ export const run: StepWriter = (scene) => {
     },
   ]);
 };
+
+export const lock: StepWriter = ({ dice, prefix }) => {
+  const flags = [
+    ...dice.maybe(0.6, '--no-wait', ['--no-wait', '--conflict-exit-code', '0']),
+    ...dice.maybe(0.5, '-q', '--keep-children'),
+  ];
+  return { args: ['lock', `${prefix}deploy`, ...flags, '--', 'echo', 'deployed'] };
+};

@@ -1,5 +1,5 @@
 import type { Release } from '../release.ts';
-import type { Step, Store, Write } from '../step.ts';
+import type { Script, Step, Store, Write } from '../step.ts';
 import { Config } from './config.ts';
 import { Dice } from './dice.ts';
 import * as keys from './key-steps.ts';
@@ -27,10 +27,23 @@ const stepWriters: readonly (readonly [weight: number, writer: StepWriter])[] = 
   ),
 ];
 
-/** A random script for one release. It depends only on the seed and on what that release has stored. */
-export class Script {
+/** Flags that came with 0.5 or later. They have their own dice, so that a new one leaves the known seeds valid. */
+const laterFlags: Readonly<Record<string, readonly string[]>> = {
+  apply: ['--allow-empty', '--merge-lists'],
+  diff: ['--allow-empty', '--merge-lists'],
+  copy: ['--merge-lists'],
+  rename: ['--merge-lists'],
+  export: ['--literal-keys', '--unquote-numbers'],
+  run: ['--keep-children', '--share-dir'],
+  set: ['--allow-empty'],
+};
+
+/** A random script that deploys a configuration with one release. It depends only on the seed and on the stored keys. */
+export class DeploymentScript implements Script {
   readonly #release: Release;
   readonly #dice: Dice;
+  readonly #laterDice: Dice;
+  readonly #writers: typeof stepWriters;
   readonly #config: Config;
   readonly #habits: Habits;
   readonly #prefixes: readonly string[];
@@ -38,10 +51,17 @@ export class Script {
   /** A deployment is often followed immediately by its rollback. */
   #isRollback = false;
 
-  constructor(release: Release, seed: number) {
+  constructor(release: Release, seed: number, isAtTerminal: boolean) {
     this.#release = release;
-    // Each release gets another script, so that a seed covers more of the build under test.
-    this.#dice = new Dice(seed + Number.parseInt(release.commit, 16));
+    // Each release and place gets another script, so that a seed covers more of the build under test.
+    const ownSeed = (isAtTerminal ? -seed : seed) + Number.parseInt(release.commit, 16);
+    this.#dice = new Dice(ownSeed);
+    this.#laterDice = new Dice(~ownSeed);
+    this.#writers = [
+      ...stepWriters,
+      [release.isAtMost('0.4') ? 0 : 2, programs.lock],
+      [isAtTerminal ? 50 : 0, keys.suspiciousWrite],
+    ];
     this.#config = new Config(this.#dice);
     this.#habits = trees.randomHabits(this.#dice, release);
     this.#prefixes = this.#dice.pick(prefixFamilies);
@@ -59,7 +79,7 @@ export class Script {
       this.#isRollback = step.args[0] === 'apply' && dice.chance(0.4);
       if (step.args[0] === 'apply')
         dice.repeat(1, dice.pick([1, 1, 1, 3]), () => this.#config.edit());
-      return step;
+      return this.#withLaterFlag(step);
     }
   }
 
@@ -78,9 +98,17 @@ export class Script {
     return written.map((key) => ({ op: 'set', key, value: randomValue(dice), ...expiry }));
   }
 
+  #withLaterFlag(step: Step): Step {
+    const [command = ''] = step.args;
+    const flag = this.#laterDice.maybe(0.4, ...(laterFlags[command] ?? []), '--strict');
+    const end = step.args.includes('--') ? step.args.indexOf('--') : step.args.length;
+    const args = step.args.toSpliced(end, 0, ...flag);
+    return this.#release.supports(args) ? { ...step, args } : step;
+  }
+
   #nextWriter(): StepWriter {
     const isRollback = this.#isRollback && this.#release.supports(['revert']);
-    return isRollback ? trees.revert : this.#dice.weighted(stepWriters);
+    return isRollback ? trees.revert : this.#dice.weighted(this.#writers);
   }
 
   #scene(store: Store): Scene {
