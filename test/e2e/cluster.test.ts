@@ -12,6 +12,7 @@ import {
   createAdditionalNode,
   parseRoles,
   type Roles,
+  startStableNodes,
   startThreeNodes,
 } from '../support/processes/node-clusters.ts';
 
@@ -27,7 +28,7 @@ describe('three nodes', () => {
   let nodes: Three;
 
   beforeAll(async () => {
-    ({ home, nodes } = await startCluster());
+    ({ home, nodes } = await startCluster(startStableNodes));
   });
 
   afterAll(() => endCluster({ home, nodes }));
@@ -50,8 +51,8 @@ describe('three nodes', () => {
     for (let turn = 0; turn < 50; turn += 1) {
       const writer = clients[turn % 3];
       const reader = clients[(turn + 1 + (turn % 2)) % 3];
-      await writer?.set('turn', Buffer.from(`${turn}`), within(5000));
-      const answer = await reader?.get('turn', within(5000));
+      await writer?.set('turn', Buffer.from(`${turn}`), within(30_000));
+      const answer = await reader?.get('turn', within(30_000));
       seen.push(Buffer.from(answer?.value ?? []).toString());
     }
     for (const client of clients) client.close();
@@ -70,15 +71,6 @@ describe('three nodes', () => {
       expect(stdout).toBe(`n2\t${nodes[1].endpoint}\n`);
     }
     expect(await run(nodes[0], ['leader', 'transfer', 'n9'])).toMatchObject({ code: 3 });
-  });
-
-  it('hold a new election when the leader steps down', async () => {
-    const { term } = JSON.parse((await nodes[0].run(['leader', 'show', '-j'])).stdout);
-    expect(await nodes[0].run(['leader', 'step-down'])).toMatchObject({ code: 0 });
-    expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
-    const next = JSON.parse((await run(nodes[0], ['leader', 'show', '-j'])).stdout);
-    expect(next.term).toBeGreaterThan(term);
-    expect(await run(nodes[0], ['set', 'after', 'x'])).toMatchObject({ code: 0 });
   });
 
   it('report the membership and Raft status', async () => {
@@ -107,7 +99,7 @@ describe('three nodes', () => {
   });
 });
 
-describe('a cluster that loses nodes', () => {
+describe('a cluster that loses its leader or other nodes', () => {
   let home: string;
   let nodes: Three;
   const others: NodeProcess[] = [];
@@ -119,6 +111,15 @@ describe('a cluster that loses nodes', () => {
   afterEach(async () => {
     for (const node of others.splice(0)) await node.end('SIGKILL');
     await endCluster({ home, nodes });
+  });
+
+  it('holds a new election when the leader steps down', async () => {
+    const { term } = JSON.parse((await nodes[0].run(['leader', 'show', '-j'])).stdout);
+    expect(await nodes[0].run(['leader', 'step-down'])).toMatchObject({ code: 0 });
+    expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
+    const next = JSON.parse((await run(nodes[0], ['leader', 'show', '-j'])).stdout);
+    expect(next.term).toBeGreaterThan(term);
+    expect(await run(nodes[0], ['set', 'after', 'x'])).toMatchObject({ code: 0 });
   });
 
   it('keeps serving when the leader is killed, and catches it up after a restart', async () => {
@@ -224,9 +225,9 @@ function add(operator: NodeProcess, name: string, node: NodeProcess): Promise<Co
   return operator.run(['member', 'add', name, node.endpoint]);
 }
 
-async function startCluster(): Promise<Cluster> {
+async function startCluster(startNodes = startThreeNodes): Promise<Cluster> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-cluster-'));
-  return { home, nodes: (await startThreeNodes(home)) as Three };
+  return { home, nodes: (await startNodes(home)) as Three };
 }
 
 async function endCluster({ home, nodes }: Cluster): Promise<void> {

@@ -12,6 +12,7 @@ import { until } from '../support/poll.ts';
 import { mokv, type NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
+  stableLeader,
   untilReady,
   untilVoters,
 } from '../support/processes/node-clusters.ts';
@@ -28,7 +29,9 @@ beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'mokv-one-address-'));
   const created = await createGossipCluster(home);
   told = await freePorts(3);
-  nodes = created.map((node, at) => node.with('--advertise-client-addr', `127.0.0.1:${told[at]}`));
+  nodes = created.map((node, at) =>
+    node.with('--advertise-client-addr', `127.0.0.1:${told[at]}`, ...(at > 0 ? stableLeader : [])),
+  );
   for (const node of nodes) node.spawn();
   await untilReady(nodes);
   await untilVoters(created[0], ['n1', 'n2', 'n3']);

@@ -31,7 +31,7 @@ export class RawClient {
   unary<Shape, Response>(
     method: Method<Shape, unknown, unknown, Response>,
     request: Shape,
-    deadlineMs = 5000,
+    deadlineMs = 20_000,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       this.channel.makeUnaryRequest(

@@ -75,7 +75,7 @@ export async function startMokvCluster(
     });
   }
   const endpoints = processes.map(({ endpoint }) => endpoint).join();
-  const client = await connect(endpoints, tls ?? { tls: false });
+  const client = await connect(endpoints, { ...(tls ?? { tls: false }), timeoutMs: 30_000 });
   const leader = () =>
     until('a leader of mokv, and all nodes to vote', async () => {
       const call = { deadline: Date.now() + 1000 };

@@ -141,9 +141,7 @@ describe.runIf(hasGo())('mokv serve in a cluster of Go nodes', () => {
 
   function expectContents(go: RaftProcess, expected: ReadonlyMap<string, string>) {
     const base64 = ([key, value]: readonly [string, string]) => [key, btoa(value)] as const;
-    return expect
-      .poll(() => go.dump(), { timeout: 10_000 })
-      .toEqual(Object.fromEntries([...expected].map(base64)));
+    return expect.poll(() => go.dump()).toEqual(Object.fromEntries([...expected].map(base64)));
   }
 
   async function run(...args: readonly string[]): Promise<void> {

@@ -34,9 +34,15 @@ export class KeyCluster {
   }
 
   /** Starts three nodes. `program` is the path to mokv.js. */
-  static async start(program?: string, flags?: readonly string[]): Promise<KeyCluster> {
+  static start(program?: string, flags?: readonly string[]): Promise<KeyCluster> {
+    return KeyCluster.startWith((home) => startThreeNodes(home, program, flags));
+  }
+
+  static async startWith(
+    startNodes: (home: string) => Promise<readonly NodeProcess[]>,
+  ): Promise<KeyCluster> {
     const home = await mkdtemp(join(tmpdir(), 'mokv-keys-'));
-    const nodes = await startThreeNodes(home, program, flags);
+    const nodes = await startNodes(home);
     const file = (name: string): string => join(home, '.mokv', name);
     const credentials = await readCredentials({
       cacert: file('ca.pem'),
@@ -46,10 +52,10 @@ export class KeyCluster {
     return new KeyCluster(home, nodes, credentials);
   }
 
-  /** Creates a client for all nodes. It is closed with the cluster. */
+  /** Creates a client for all nodes. It is closed with the cluster, and its timeout outlasts several elections. */
   client(options: ClientOptions = {}): KvClient {
     const endpoints = this.nodes.map(({ endpoint }) => parseEndpoint(endpoint));
-    const client = new KvClient(endpoints, this.#credentials, options);
+    const client = new KvClient(endpoints, this.#credentials, { timeoutMs: 30_000, ...options });
     this.#clients.push(client);
     return client;
   }

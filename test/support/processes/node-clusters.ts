@@ -18,7 +18,22 @@ export async function startThreeNodes(
   flags: readonly string[] = [],
 ): Promise<readonly NodeProcess[]> {
   const [first, second, third] = await createThreeNodes(home, program);
-  const nodes: ThreeNodes = [first.with(...flags), second.with(...flags), third.with(...flags)];
+  return formOrKill(home, [first.with(...flags), second.with(...flags), third.with(...flags)]);
+}
+
+/**
+ * Keeps a busy machine from causing an election. Transfers are as fast as usual, but replacing a dead leader takes over
+ * 10 seconds. A cluster uses its longest timeout, so leave the founder out: it would wait that long to bootstrap.
+ */
+export const stableLeader = ['--election-timeout', '10s'] as const;
+
+/** Like `startThreeNodes`, for tests that rely on one leader or term. */
+export async function startStableNodes(home: string): Promise<readonly NodeProcess[]> {
+  const [first, second, third] = await createThreeNodes(home);
+  return formOrKill(home, [first, second.with(...stableLeader), third.with(...stableLeader)]);
+}
+
+async function formOrKill(home: string, nodes: ThreeNodes): Promise<ThreeNodes> {
   try {
     await formCluster(home, nodes);
   } catch (error) {
@@ -136,6 +151,14 @@ export async function untilVoters(node: NodeProcess, names: readonly string[]): 
     const roles = await rolesOf(node);
     const isEveryVoter = Object.values(roles).every((role) => role !== 'non-voter');
     return (isEveryVoter && Object.keys(roles).sort().join() === wanted) || undefined;
+  });
+}
+
+/** Makes `id` the leader. A bare transfer fails if an election has already done so. */
+export async function makeLeader(via: NodeProcess, id: string): Promise<void> {
+  await until(`${id} to lead`, async () => {
+    const { code, stderr } = await via.run(['leader', 'transfer', id]);
+    return code === 0 || stderr.includes(`${id} is already the leader`) || undefined;
   });
 }
 

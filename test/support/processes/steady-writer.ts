@@ -64,7 +64,7 @@ export async function writeWithRawClients(
   for (;;) {
     for (const client of clients) {
       try {
-        await client.unary(kvService.set, { key, value: Buffer.from(key) });
+        await client.unary(kvService.set, { key, value: Buffer.from(key) }, 5000);
         return;
       } catch {
         // Retrying is safe: at worst, the same value is written twice.

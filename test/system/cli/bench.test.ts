@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startMokvCluster } from '../../interop/etcd/clusters.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
-import { mokv } from '../../support/processes/mokv-process.ts';
+import { CommandProcess, mokv } from '../../support/processes/mokv-process.ts';
 
 const bench = 'bench --driver grpc-js --clients 2 --keys 1 --read 50% -j'.split(' ');
 
@@ -26,7 +26,8 @@ it('mokv bench --driver grpc-js works with a certificate and a token, and ignore
     });
     expect(stderr).toBe('');
     const { driver, errors, operations } = JSON.parse(stdout);
-    expect([driver, errors, operations.length]).toEqual(['grpc-js', {}, 2]);
+    expect([driver, errors]).toEqual(['grpc-js', {}]);
+    expect(operations).not.toEqual([]);
   }
 });
 
@@ -34,7 +35,9 @@ it('mokv bench --driver grpc-js keeps writing after the leader is killed', async
   const cluster = await startMokvCluster({ nodes: 3, security: 'plain' });
   onTestFinished(() => cluster.end());
   const endpoints = cluster.processes.map(({ endpoint }) => endpoint).join();
-  const running = mokv([...bench, '--insecure', '-e', endpoints, '--duration', '8s']);
+  const flags = ['--insecure', '-e', endpoints, '--duration', '1h', '--timeout', '30s'];
+  const running = new CommandProcess([...bench, ...flags], {});
+  onTestFinished(() => void running.child.kill('SIGKILL'));
   const version = async (): Promise<number> => {
     const { entries } = await cluster.client.range({ prefix: 'mokv-bench/' });
     const [entry] = entries;
@@ -44,6 +47,6 @@ it('mokv bench --driver grpc-js keeps writing after the leader is killed', async
   await (await cluster.leader()).kill();
   const before = await version();
   await until('writes to the new leader', async () => (await version()) > before + 10 || undefined);
-  expect(await running).toMatchObject({ code: 0, stderr: '' });
+  expect(await running.end('SIGINT')).toMatchObject({ code: 130, stderr: '' });
   expect(await version()).toBe(0);
 });

@@ -71,7 +71,7 @@ const situations: Situation[] = [
     name: 'slow disk',
     canRun: canSlowDisks(),
     cause: async ({ n3, run }) => {
-      onTestFinished(await slowDisk(n3.pid, 18_000));
+      onTestFinished(await slowDisk(n3.pid, 600_000));
       await run('set a 1');
     },
     code: 'disk-slow',
@@ -253,10 +253,12 @@ it('wait --nodes waits for the replay of a node that only the leader can reach',
   await expect
     .poll(async () => (await run('doctor')).stdout)
     .toContain('could not check the data on n3');
-  expect(await run('wait --nodes 3 --timeout 1s')).toMatchObject({
-    exit: 8,
-    stderr: expect.stringContaining(replaying.text),
-  });
+  await expect
+    .poll(() => run('wait --nodes 3 --timeout 1s'))
+    .toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining(replaying.text),
+    });
   links.push(await PortForward.to(target, '127.0.0.1', Number(endpoint.split(':')[1])));
   expect(await run('wait --nodes 3')).toMatchObject({ exit: 0 });
   expect(await nodes[2]?.isReady()).toBe(true);

@@ -108,16 +108,16 @@ describe('set and get', () => {
   });
 
   it('set and report TTLs', async () => {
-    await run('set t/a 1 --ttl 30s');
+    await run('set t/a 1 --ttl 1h');
     const { document } = await json('ttl t/a -j');
     expect(document).toMatchObject({ key: 't/a', ttl_ms: expect.any(Number) });
-    expect(document.ttl_ms).toBeLessThanOrEqual(30_000);
+    expect(document.ttl_ms).toBeLessThanOrEqual(3_600_000);
     await run('set t/a 2 --keep-ttl');
     expect((await json('ttl t/a -j')).document.expires_at_ms).toBe(document.expires_at_ms);
     expect((await run('ttl t/a --clear')).stdout).toMatch(/^OK rev \d+\n$/);
     await expectRun('ttl t/a', [0, 'never\n']);
     expect((await run('ttl t/a --set 2h')).code).toBe(0);
-    expect((await run('ttl t/a')).stdout).toMatch(/^7(200|1\d\d)\n$/);
+    expect((await run('ttl t/a')).stdout).toMatch(/^7\d{3}\n$/);
     expect((await run('ttl t/a --set 1h --if-rev 1')).code).toBe(4);
     expect((await run('ttl none')).code).toBe(3);
     expect((await run('ttl none --set 1h')).code).toBe(3);

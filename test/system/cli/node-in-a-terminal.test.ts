@@ -65,14 +65,14 @@ const untilExited = (pids: number[]) =>
 describe.skipIf(!hasTmux)('on a terminal', () => {
   it('dev --top shows a failover, restarts nodes and cleans up, ignoring the environment', async () => {
     const at = await open(['dev', '--top'], { MOKV_ENDPOINTS: '127.0.0.1:1', MOKV_TOKEN: 'x' });
-    await at.shows(/leader n1 .*quorum 3\/3/);
+    await at.shows(/leader n\d .*quorum 3\/3/);
     await at.shows('In other terminals, first run: . ');
     await at.type(':set greeting hello\r');
     await at.shows('OK rev 1');
     await at.keys('Escape');
     await at.shows('K kill leader');
     await at.type('K');
-    await at.shows(/leader n[23] .*quorum 2\/3/);
+    await at.shows(/leader n\d .*quorum 2\/3/);
     await at.type('U');
     await at.shows('quorum 3/3');
 

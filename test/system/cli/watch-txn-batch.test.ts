@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../support/poll.ts';
+
 import {
   type CommandOptions,
   CommandProcess,
@@ -301,13 +301,13 @@ describe('lock', () => {
   });
 
   it('terminates the program when the lock is lost', async () => {
-    const holder = start('lock lo/c --ttl 1s -- cat');
+    const holder = start('lock lo/c -- cat');
     holder.child.stdin.write('held\n');
     await holder.printed('held');
     holder.child.kill('SIGSTOP');
-    await until('the lock to be free', async () =>
-      (await run('lock lo/c --wait 0 -- true')).code === 0 ? true : undefined,
-    );
+    const { lease_id: lease } = JSON.parse((await run('list lo/c/ --meta -j')).stdout);
+    await run(`lease revoke ${lease}`);
+    expect((await run('lock lo/c --wait 0 -- true')).code).toBe(0);
     const ended = holder.end('SIGCONT');
     expect(await ended).toMatchObject({ code: 1, stderr: expect.stringContaining('was lost') });
   });

@@ -75,11 +75,11 @@ describe('the small programs', () => {
     const ready = async (): Promise<number> =>
       (await fetch(`http://127.0.0.1:${port}/ready`).catch(() => undefined))?.status ?? 0;
     try {
-      await expect.poll(ready, { timeout: 10_000 }).toBe(200);
+      await expect.poll(ready).toBe(200);
       await node.end('SIGTERM');
-      await expect.poll(ready, { timeout: 10_000 }).toBe(503);
+      await expect.poll(ready).toBe(503);
       await node.start();
-      await expect.poll(ready, { timeout: 10_000 }).toBe(200);
+      await expect.poll(ready).toBe(200);
     } finally {
       child.kill('SIGTERM');
       await once(child, 'close');

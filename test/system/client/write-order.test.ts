@@ -1,39 +1,39 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { connect } from '../../../src/client/connect.ts';
-import { startThreeNodes } from '../../support/processes/node-clusters.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import type { KvClient } from '../../../src/client/kv-client.ts';
+import { until } from '../../support/poll.ts';
+import { KeyCluster } from '../../support/processes/key-cluster.ts';
+
+const values = Array.from({ length: 200 }, (_, index) => `${index}`);
 
 it('keeps the operations on a key in order when the leader is killed', async () => {
-  const home = await mkdtemp(join(tmpdir(), 'mokv-order-'));
-  const nodes = await startThreeNodes(home);
-  onTestFinished(async () => {
-    await Promise.all(nodes.map((node) => node.end('SIGKILL')));
-    await rm(home, { recursive: true });
+  const cluster = await KeyCluster.start();
+  onTestFinished(() => cluster.end());
+  const client = cluster.client();
+  const leader = await cluster.leader();
+  let isKilled = false;
+  const kill = async (): Promise<void> => {
+    await until('the first write', () => client.find('writeInBatch/0'));
+    await leader.end('SIGKILL');
+    isKilled = true;
+  };
+  // Both writers continue until the kill, so that it interrupts them however late it comes.
+  const writers = [writeInBatch, writeInPipeline].map(async (write) => {
+    for (let round = 0; !isKilled; round += 1) {
+      const key = `${write.name}/${round}`;
+      await write(client, key);
+      expect(await client.get(key)).toMatchObject({ value: Buffer.from('199'), version: 200 });
+    }
   });
-  await using client = await connect(nodes.map(({ endpoint }) => endpoint).join(), {
-    ca: join(home, '.mokv/ca.pem'),
-    cert: join(home, '.mokv/root-client.pem'),
-    key: join(home, '.mokv/root-client-key.pem'),
-    timeoutMs: 30_000,
-  });
-  const values = Array.from({ length: 200 }, (_, index) => `${index}`);
-  const batched = client.batch(
+  await Promise.all([kill(), ...writers]);
+});
+
+async function writeInBatch(client: KvClient, key: string): Promise<void> {
+  const results = await client.batch(
     values.flatMap((value) => [
-      { type: 'set', key: 'batched', value },
-      { type: 'get', key: 'batched' },
+      { type: 'set', key, value },
+      { type: 'get', key },
     ]),
   );
-  const pipelined = Promise.all(
-    values.map((value) => Promise.all([client.set('pipelined', value), client.get('pipelined')])),
-  );
-  const partway = await vi.waitFor(() => client.get('batched'), { timeout: 30_000, interval: 5 });
-  await nodes[0]?.end('SIGKILL');
-  expect(Number(partway.value)).toBeLessThan(199);
-
-  expect((await pipelined).map(([, item]) => `${item.value}`)).toEqual(values);
-  const results = await batched;
   for (const [index, value] of values.entries()) {
     const [write, read] = results.slice(2 * index);
     expect(write?.type).toBe('set');
@@ -41,5 +41,11 @@ it('keeps the operations on a key in order when the leader is killed', async () 
       read?.type === 'failure' ? { error: { code: 'UNAVAILABLE' } } : { value: Buffer.from(value) },
     );
   }
-  expect(await client.get('batched')).toMatchObject({ value: Buffer.from('199'), version: 200 });
-});
+}
+
+async function writeInPipeline(client: KvClient, key: string): Promise<void> {
+  const results = await Promise.all(
+    values.map((value) => Promise.all([client.set(key, value), client.get(key)])),
+  );
+  expect(results.map(([, item]) => `${item.value}`)).toEqual(values);
+}

@@ -3,12 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../support/poll.ts';
-import { NodeProcess } from '../../support/processes/mokv-process.ts';
+import { CommandProcess, NodeProcess } from '../../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
   joinerFlags,
+  makeLeader,
   rolesOf,
   untilReady,
   untilVoters,
@@ -152,9 +153,14 @@ describe('the operator of a three-node gossip cluster', () => {
   });
 
   it('makes the leader leave and shut down gracefully, and sees the event', async () => {
-    if ((await rolesOf(nodes[0])).n3 !== 'leader')
-      expect(await nodes[0].run(['leader', 'transfer', 'n3'])).toMatchObject({ code: 0 });
-    const events = nodes[0].run(['gossip', 'events', '-j', '--timeout', '10s']);
+    await makeLeader(nodes[0], 'n3');
+    const env = { HOME: home, MOKV_ENDPOINTS: nodes[0].endpoint };
+    const events = new CommandProcess(['gossip', 'events', '-f', '-j'], env);
+    onTestFinished(() => void events.child.kill('SIGKILL'));
+    await until('the subscription', async () => {
+      await nodes[0].run(['gossip', 'event', 'probe']);
+      return events.stdout.includes('probe') || undefined;
+    });
     const ended = new Promise((resolve) => leaver?.once('close', resolve));
     expect(await nodes[2].run(['leave'])).toMatchObject({ code: 2 });
     expect(await nodes[2].run(['leave', '-y'])).toEqual({
@@ -168,21 +174,15 @@ describe('the operator of a three-node gossip cluster', () => {
       const roles = await rolesOf(nodes[0]);
       return Object.keys(roles).length === 2 || undefined;
     });
-    const { code, stdout } = await events;
+    await events.printed('"leave"');
+    const { stdout } = await events.end('SIGINT');
     const seen = stdout
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect({ code, seen }).toEqual({
-      code: 0,
-      seen: [
-        {
-          time_ms: expect.any(Number),
-          type: 'leave',
-          member: expect.objectContaining({ name: 'n3' }),
-        },
-      ],
-    });
+    expect(seen.filter(({ member }) => member?.name === 'n3')).toEqual([
+      { time_ms: expect.any(Number), type: 'leave', member: expect.any(Object) },
+    ]);
     expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
   });
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import type { RequestId, WatchMessage } from '../../../src/client/kv-api.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
+import { orFailure } from '../../../src/shared/failures.ts';
 import { until } from '../../support/poll.ts';
 import { KeyCluster, statesMatch } from '../../support/processes/key-cluster.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
@@ -80,11 +81,12 @@ describe('leases', () => {
   it('survive leader changes and a full restart, and expire without keep-alives', async () => {
     const prefix = uniquePrefix();
     const kept = await client.grantLease(15_000);
-    const left = await client.grantLease(1500);
-    await client.set(`${prefix}kept`, text('x'), { leaseId: kept.id });
-    await client.set(`${prefix}left`, text('x'), { leaseId: left.id });
     const stop = new AbortController();
     const keeping = client.keepLeaseAlive(kept.id, stop.signal);
+    await client.set(`${prefix}kept`, text('x'), { leaseId: kept.id });
+    const left = await client.grantLease(1500);
+    // On a busy machine, this lease may expire before it gets its key.
+    await orFailure(client.set(`${prefix}left`, text('x'), { leaseId: left.id }), ['NOT_FOUND']);
     await cluster.changeLeader();
     await untilKeys(cluster.nodes, prefix, [`${prefix}kept`]);
     await cluster.restartAll();

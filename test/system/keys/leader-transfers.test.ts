@@ -22,6 +22,7 @@ beforeAll(async () => {
     ca: file('ca.pem'),
     cert: file('root-client.pem'),
     key: file('root-client-key.pem'),
+    timeoutMs: 30_000,
   });
   await client.import(keys.map((key) => ({ key: `base/${key}`, value })));
 });

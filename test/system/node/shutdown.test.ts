@@ -1,15 +1,16 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { WatchMessage } from '../../../src/client/kv-api.ts';
 import { killLoop } from '../../chaos/kill-loop.ts';
 import { until } from '../../support/poll.ts';
 import { KeyCluster } from '../../support/processes/key-cluster.ts';
+import { startStableNodes } from '../../support/processes/node-clusters.ts';
 import { SteadyWriter } from '../../support/processes/steady-writer.ts';
 
 describe('a graceful shutdown', () => {
   let cluster: KeyCluster;
 
   beforeAll(async () => {
-    cluster = await KeyCluster.start();
+    cluster = await KeyCluster.startWith(startStableNodes);
   });
 
   afterAll(() => cluster.end());
@@ -77,14 +78,16 @@ describe('a graceful shutdown', () => {
     await follower.start();
     expect(await termAndLeader()).toEqual(before);
   });
+});
 
-  it('completes without a quorum', async () => {
-    const leader = await cluster.leader();
-    for (const node of cluster.nodes) if (node !== leader) await node.end('SIGKILL');
-    const hopeless = cluster.client({ timeoutMs: 60_000 }).set('hopeless', Buffer.from('x'));
-    hopeless.catch(() => undefined); // the client is closed with the cluster
-    expect(await leader.end('SIGTERM')).toBe(0);
-  });
+it('a graceful shutdown completes without a quorum', async () => {
+  const cluster = await KeyCluster.start();
+  onTestFinished(() => cluster.end());
+  const leader = await cluster.leader();
+  for (const node of cluster.nodes) if (node !== leader) await node.end('SIGKILL');
+  const hopeless = cluster.client({ timeoutMs: 60_000 }).set('hopeless', Buffer.from('x'));
+  hopeless.catch(() => undefined); // the client is closed with the cluster
+  expect(await leader.end('SIGTERM')).toBe(0);
 });
 
 async function waitForAllWriters(writers: readonly SteadyWriter[]): Promise<void> {

@@ -55,12 +55,13 @@ describe('a first start', () => {
 });
 
 describe('a running node', () => {
-  it('stops with exit code 0 on SIGTERM, well within five seconds', async () => {
+  it('stops on SIGTERM with exit code 0 and no warning', async () => {
     await node.start();
     await node.run(['set', 'a', '1']);
-    const started = performance.now();
     expect(await node.end('SIGTERM')).toBe(0);
-    expect(performance.now() - started).toBeLessThan(5000);
+    const [, shutdown] = node.log.split('"msg":"stopping"');
+    expect(shutdown).toMatch(/"msg":"stopped"}\n$/);
+    expect(shutdown).not.toMatch(/"level":"(warn|error)"/);
   });
 
   it('sends a stop event to clients following its events', async () => {

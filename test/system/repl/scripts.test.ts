@@ -84,10 +84,10 @@ it('applies a transaction atomically', async () => {
 });
 
 it("accepts other tools' commands in a transaction", async () => {
-  const script = 'MSET o/a 1 o/b -2; MULTI; SETEX o/c 90 @x; EXPIRE o/a 3600; MGET o/b o/c; EXEC';
+  const script = 'MSET o/a 1 o/b -2; MULTI; SETEX o/c 900 @x; EXPIRE o/a 3600; MGET o/b o/c; EXEC';
   expect(await repl(script)).toMatchObject({ code: 0, stdout: 'OK\nOK\nOK\nOK\n-2\n@x\n' });
   const { stdout } = await repl('.readonly on; TTL o/a; TTL o/b; TTL o/c');
-  expect(stdout).toMatch(/^3\d{3}\nnever\n\d\d?\n$/);
+  expect(stdout).toMatch(/^3\d{3}\nnever\n\d{3}\n$/);
 });
 
 /** Runs the CLI with a bash redirection, where $gone is a pipe with no reader. */

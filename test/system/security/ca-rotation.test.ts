@@ -9,7 +9,7 @@ import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { runCommand } from '../../support/cli/command-run.ts';
 import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
-import { untilVoters } from '../../support/processes/node-clusters.ts';
+import { makeLeader, untilVoters } from '../../support/processes/node-clusters.ts';
 import { SteadyWriter } from '../../support/processes/steady-writer.ts';
 
 // The tests run in order, and each continues from the previous one.
@@ -128,7 +128,7 @@ describe('CA rotation in an invited cluster under steady writes', () => {
         undefined
       );
     });
-    await mustRun(n1, 'leader transfer n3');
+    await makeLeader(n1, 'n3');
     expect(await runWith('eve', 'list a/')).toMatchObject({ exit: 0 });
     expect(await run(n3, `user issue eve --out ${directory}/eve2`)).toMatchObject(
       failure(0, 'from the old CA'),

@@ -24,7 +24,7 @@ describe('three nodes under steady writes', () => {
   let client: KvClient;
   let writers: SteadyWriter[] = [];
   let watch: CommandProcess;
-  let term: number;
+
   /** One plain grpc-js client per node. They are leader-unaware, so followers forward their writes. */
   let plain: readonly RawClient[] = [];
   const formerPlain: RawClient[] = [];
@@ -44,10 +44,10 @@ describe('three nodes under steady writes', () => {
     await untilReady(nodes);
     await untilVoters(node(0), names);
     const [ca, cert, key] = [file('ca.pem'), file('root-client.pem'), file('root-client-key.pem')];
-    client = await connect(endpoints(), { ca, cert, key });
+    client = await connect(endpoints(), { ca, cert, key, timeoutMs: 30_000 });
     watch = new CommandProcess(['watch', 'mark'], { HOME: home, MOKV_ENDPOINTS: endpoints() });
     await watch.printed('watching');
-    ({ term } = JSON.parse(await mustRun('status', '-j')));
+
     startPlainClients();
     const value = Buffer.from('v');
     // Throttle the writers so that they don't saturate the CPU for the whole test file.
@@ -181,10 +181,13 @@ describe('three nodes under steady writes', () => {
     await cp(file(''), join(home, 'old'), { recursive: true });
     await mustRun('cert', 'rotate-ca', 'trust');
     await deliver('n1', 'n3');
-    expect(await run('cert', 'rotate-ca', 'issue', '--timeout', '2s')).toMatchObject({
-      exit: 8,
-      stderr: expect.stringContaining('n2 does not trust the new CA yet'),
-    });
+    // The reason names n2 alone once the others have reloaded their files.
+    await expect
+      .poll(() => run('cert', 'rotate-ca', 'issue', '--timeout', '2s'))
+      .toMatchObject({
+        exit: 8,
+        stderr: expect.stringContaining('n2 does not trust the new CA yet'),
+      });
     await deliver('n2');
     await mustRun('cert', 'rotate-ca', 'issue', '--timeout', '30s');
     startPlainClients();
@@ -217,12 +220,14 @@ describe('three nodes under steady writes', () => {
     await expectNoLoss('dropped');
   });
 
-  it('have kept their leader and every write', async () => {
+  it('have never rejected each other, and have kept every write', async () => {
     await Promise.all(writers.map((writer) => writer.end()));
-    const status = JSON.parse(await mustRun('status', '-j'));
+
     const written = writers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
-    expect(status.term).toBe(term);
+    const lines = nodes.flatMap(({ log }) => log.split('\n'));
+    const rejection = /raft connection refused|(certificate|before responding).*"peer failed"/;
+    expect(lines.filter((line) => rejection.test(line))).toEqual([]);
     expect(await client.count({ prefix: '' })).toMatchObject({ count: written + 1 });
   });
 });

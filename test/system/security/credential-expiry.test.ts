@@ -100,12 +100,10 @@ it('warns about an access file until the advised commands replace it', async () 
 });
 
 it('reports an expired access file until it is revoked', async () => {
-  // Expiry is rounded down to the second, and a certificate that has already expired is not recorded.
-  await must('user add guest --ttl 4s --out -');
-  const advice = await until(
-    'the expiry',
-    async () => /guest has expired.*mokv (cert revoke \w+)/s.exec(await must('doctor'))?.[1],
-  );
+  await must('user add guest --ttl 1h --out -');
+  passDays(1);
+  const [, advice = ''] =
+    /guest has expired.*mokv (cert revoke \w+)/s.exec(await must('doctor')) ?? [];
   await must(advice, laptop());
   expect(await must('doctor')).not.toContain('guest');
 });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../support/cli/command-run.ts';
 import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
-import { untilVoters } from '../../support/processes/node-clusters.ts';
+import { makeLeader, untilVoters } from '../../support/processes/node-clusters.ts';
 
 // The tests run in order, and each continues from the previous one.
 describe('the policy and gossip keys of a managed cluster', () => {
@@ -138,7 +138,7 @@ describe('the policy and gossip keys of a managed cluster', () => {
       { subjects: ['n1'], remedy: expect.not.stringContaining('sync') },
     ]);
     await eventually(async () => (await run(n2, 'acl policy get')).stderr).toContain('different');
-    await eventually(async () => (await run(n1, 'leader transfer n1')).exit).toBe(0);
+    await makeLeader(n1, 'n1');
     await eventually(
       async () => (await run(n1, `invite --address ${n1.endpoint}`)).stderr,
     ).toContain('without local edits');

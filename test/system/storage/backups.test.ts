@@ -50,7 +50,7 @@ describe.concurrent('three nodes with one configuration', () => {
     );
     const failure = 'backup-command exited with code 3: .*bucket is full';
     expect((await second.run(['check', '--insecure'])).stdout).toMatch(
-      new RegExp(`warning +backup: last backup \\d+s ago by (n\\d); on \\1 ${failure}`),
+      new RegExp(`warning +backup: last backup \\w+ ago by (n\\d); on \\1 ${failure}`),
     );
     const metrics = await backupMetrics(second);
     expect(metrics).toMatchObject({ interval_seconds: 24 * 86_400, last_attempt_failed: 1 });
@@ -71,7 +71,7 @@ describe.concurrent('three nodes with one configuration', () => {
       async () => (await backupMetrics(second)).last_attempt_failed === 0 || undefined,
     );
     expect(await mustRun(second, ['status'])).toMatch(
-      /\nbackup: +last backup \d+s ago by n\d\ncluster/,
+      /\nbackup: +last backup \w+ ago by n\d\ncluster/,
     );
     expect(await readdir(join(home, 'backups'))).toEqual([file]);
 

@@ -110,9 +110,10 @@ async function expectOnlyStaleReads(node: NodeProcess): Promise<void> {
     return code === 0 ? stdout : undefined;
   });
   expect(JSON.parse(answer)).toMatchObject({ value: '1', age_ms: expect.any(Number) });
-  const { code, stderr } = await node.run(['get', 'a', '--timeout', '2s']);
-  expect(code).toBe(6);
-  expect(stderr).toContain('mokv data recover');
+  // The hint appears only if the node has answered by the timeout.
+  await expect
+    .poll(() => node.run(['get', 'a', '--timeout', '2s']))
+    .toMatchObject({ code: 6, stderr: expect.stringContaining('mokv data recover') });
   await node.end('SIGKILL');
 }
 

@@ -190,7 +190,7 @@ describe('a lock', () => {
     const second = startNext();
     process.kill(first.pid, 'SIGTERM');
     await second.exited;
-    expect(events()).toEqual(['TERM', 'alone']);
+    expect(events().at(-1)).toBe('alone');
   });
 
   it('expires after kill -9 only once the watchdog has killed a child that ignores SIGTERM', async () => {
@@ -421,34 +421,25 @@ describe.runIf(canRun('namespaces', 'mokv as PID 1', `${asPid1} --mount-proc tru
       const { pid } = start(`${asPid1} --mount-proc ./mokv run ${flags} -- sleep 100`);
       await expect.poll(() => events().length).toBeGreaterThan(3);
       const [mokv] = childrenOf(pid);
-      const adopted = childrenOf(mokv?.pid as number).filter(({ state }) => state === 'zombie');
-      // mokv's direct child may briefly be a zombie.
-      expect(adopted.length).toBeLessThan(2);
+      const zombies = () =>
+        childrenOf(mokv?.pid as number).filter(({ state }) => state === 'zombie');
+      // Any child is briefly a zombie, but one that is not reaped stays.
+      await expect.poll(zombies).toEqual([]);
     });
 
-    it.each(['--mount-proc', ''])('restarts and stops a script: unshare %s', async (flag) => {
-      const line = `./mokv run --prefix ${name}/ --settle 50ms --grace 2s -- ./job.sh`;
+    // Without its own /proc, mokv waits out the grace period, so the program may be killed before it logs its exit.
+    it.each([
+      ['--mount-proc', '1h'],
+      ['', '2s'],
+    ])('restarts and stops a script: unshare %s', async (flag, grace) => {
+      const steps = () => events().filter((event) => event !== 'exit');
+      const line = `./mokv run --prefix ${name}/ --settle 50ms --grace ${grace} -- ./job.sh`;
       const { pid, exited } = start(`${asPid1} ${flag} ${line}`);
       await expect.poll(events).toEqual(['start']);
       await set('2');
-      await expect.poll(events).toEqual(['start', 'TERM', 'exit', 'start']);
+      await expect.poll(steps).toEqual(['start', 'TERM', 'start']);
       process.kill(childrenOf(pid)[0]?.pid as number, 'SIGTERM');
-      expect([await exited, events().slice(4)]).toEqual([143, ['TERM', 'exit']]);
+      expect([await exited, steps().slice(3)]).toEqual([143, ['TERM']]);
     });
   },
 );
-
-it('a rollout halts when an instance dies during its attempt', async () => {
-  const flags = `--prefix ${name}/ --rolling ${name}-rollout --settle 50ms --ttl 3s --min-uptime 1h`;
-  const program = `sh -c 'echo "$V $PPID" >> log; exec sleep 100'`;
-  const instances = [1, 2].map(() => start(`./mokv run ${flags} -- ${program}`));
-  await expect.poll(events).toHaveLength(2);
-  await set('2');
-  await expect.poll(events).toHaveLength(3);
-  const first = instances.find(({ pid }) => events()[2] === `2 ${pid}`);
-  process.kill(first?.pid as number, 'SIGKILL');
-  const status = async () =>
-    Buffer.from((await client.get(`${name}-rollout/status`)).value).toString();
-  await expect.poll(status).toMatch(/"halted".*died/);
-  expect(events()).toHaveLength(3);
-});

@@ -86,3 +86,25 @@ it('finishes a rollout although the leader dies during the first attempt', async
   for (const one of instances) await one.printed(': healthy');
   for (const one of instances) expect((await one.end('SIGTERM')).stdout).toBe('a=1\na=2\n');
 });
+
+it('halts a rollout when an instance dies during its attempt', async () => {
+  const client = cluster.client();
+  await client.set('h/a', '1');
+  const flags = '--prefix h/ --rolling halting --min-uptime 1h --ttl 1h';
+  const instances = [1, 2].map(() => start(flags, 'echo a=$A; exec sleep 100'));
+  for (const one of instances) await one.printed('a=1');
+  await client.set('h/a', '2');
+  const first = await until('an attempt', () =>
+    instances.find(({ stdout }) => stdout.includes('a=2')),
+  );
+  await first.end('SIGKILL');
+  // Revoking the lease of the lock's oldest key stands in for its expiry.
+  const { entries } = await client.range({ prefix: 'halting/' });
+  const [holder] = entries
+    .filter((entry) => entry.type === 'item')
+    .filter(({ leaseId }) => leaseId)
+    .sort((one, other) => one.createRevision - other.createRevision);
+  await client.revokeLease(holder?.leaseId ?? 0);
+  await expect.poll(() => client.text().get('halting/status')).toMatch(/"halted".*died/);
+  expect(instances.find((one) => one !== first)?.stdout).toBe('a=1\n');
+});

@@ -95,32 +95,45 @@ it('ranks four kinds of culprit above 200 other clients, and names their keys', 
   load.repeat(300, () => send('upload', '/v1/keys/report', 'x'.repeat(300_000)));
 
   const culprits = ['leak', 'poll', 'scan', 'upload'];
-  const report = await until('the culprits to lead', async () => {
-    const found = await top();
-    const leaders = found.clients?.filter(({ program }) => program !== 'mokv top').slice(0, 4);
-    return `${leaders?.map(({ program }) => program).sort()}` === `${culprits}` ? found : undefined;
-  });
-  const [leak, poll, scan, upload] = culprits.map((name) =>
-    report.clients?.filter(({ program }) => program === name),
-  );
+  const summarize = async () => {
+    const report = await top();
+    const clients = report.clients?.filter(({ program }) => program !== 'mokv top') ?? [];
+    const [leak, poll, scan, upload] = culprits.map((name) =>
+      clients.filter(({ program }) => program === name),
+    );
+    const [rates] = upload ?? [];
+    return {
+      leaders: clients
+        .slice(0, 4)
+        .map(({ program }) => program)
+        .sort(),
+      others: clients.filter(({ program }) => program?.startsWith('web-')).length,
+      ...{ leak, poll, scan, upload },
+      leakedKeys: leak?.[0]?.hot_keys[0],
+      uploadBytes: Number(rates?.received_bytes_per_second) / Number(rates?.requests_per_second),
+      slowRequests: report.slow_requests,
+    };
+  };
   const caller = { user: 'root', address: '127.0.0.1' };
-  expect(leak).toMatchObject([{ ...caller, apis: ['mokv'], watches: 500 }]);
-  expect(leak?.[0]?.hot_keys[0]).toMatchObject({ start: 'jobs/', open_watches: 500 });
-  expect(poll).toMatchObject([
-    { ...caller, apis: ['http'], hot_keys: [{ operation: 'get', start: 'flag' }] },
-  ]);
-  expect(scan).toMatchObject([{ hot_keys: [{ operation: 'list', kind: 'prefix', start: '' }] }]);
-  // The follower counted the bytes, and the leader the requests and keys.
-  expect(upload).toMatchObject([{ hot_keys: [{ operation: 'set', start: 'report' }] }]);
-  expect(upload?.[0]?.received_bytes_per_second).toBeGreaterThan(10_000);
-  expect(report.slow_requests).toContainEqual(
-    expect.objectContaining({
-      ...caller,
-      program: 'upload',
-      keys: expect.objectContaining({ start: 'report' }),
-    }),
-  );
-  expect(report.clients?.filter(({ program }) => program?.startsWith('web-'))).toHaveLength(200);
+  // A report covers only a few seconds, in which a client may not complete a request on a busy machine.
+  await expect.poll(summarize, { timeout: 90_000 }).toMatchObject({
+    leaders: culprits,
+    others: 200,
+    leak: [{ ...caller, apis: ['mokv'], watches: 500 }],
+    leakedKeys: { start: 'jobs/', open_watches: 500 },
+    poll: [{ ...caller, apis: ['http'], hot_keys: [{ operation: 'get', start: 'flag' }] }],
+    scan: [{ hot_keys: [{ operation: 'list', kind: 'prefix', start: '' }] }],
+    // The follower counted the bytes, and the leader the requests and keys.
+    upload: [{ hot_keys: [{ operation: 'set', start: 'report' }] }],
+    uploadBytes: expect.toSatisfy((bytes: number) => bytes > 10_000),
+    slowRequests: expect.arrayContaining([
+      expect.objectContaining({
+        ...caller,
+        program: 'upload',
+        keys: expect.objectContaining({ start: 'report' }),
+      }),
+    ]),
+  });
 }, 120_000);
 
 it("knows a lock's holder, and dates the lock from the handover", async () => {

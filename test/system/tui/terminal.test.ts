@@ -118,14 +118,14 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     await at.shows('q quit');
     await at.type(`nwork/a\rfirst\r${confirm}`);
     await at.shows('▸a ');
-    await at.type(`T1h\r${confirm}`);
-    await at.shows('59m');
+    await at.type(`T30d\r${confirm}`);
+    await at.shows('29d');
     await at.type('e\r');
     expect(await at.shows(' edited ')).not.toContain('FROZEN');
     await at.type('\r');
     expect(await at.shows('Recent versions')).toMatch(/versions.*root\W+edited.*root\W+first/s);
     await at.type(`R2\r${confirm}`);
-    expect(await at.shows('▸a2')).toContain('59m');
+    expect(await at.shows('▸a2')).toContain('29d');
     await at.type(':get wor');
     // Retry, because Tab completion may time out on a busy machine.
     await until('the key', async () => {
