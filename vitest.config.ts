@@ -82,7 +82,7 @@ const withEtcd = 'test/interop/{etcd/*,manual/first-cluster}.test.ts';
 
 /** The slowest files start first, so that all workers finish at about the same time. */
 const firstFiles = [
-  ...['debian', 'container-image', 'helm-chart', 'code-blocks', 'alerts'].map(
+  ...['release', 'debian', 'container-image', 'helm-chart', 'code-blocks', 'alerts'].map(
     (name) => `/${name}.test.ts`,
   ),
   '/test/compat/node-20/',

@@ -97,8 +97,10 @@ const checksumsFile = 'dist/SHA256SUMS';
 
 /** Writes checksums for the package's files, so `sha256sum -c dist/SHA256SUMS` can verify an installation. */
 export function writeChecksums(root = '.'): void {
-  const paths = manifest()
-    .files.flatMap((directory) => globSync(`${directory}/**/*`, { cwd: root }))
+  const { files } = manifest();
+  const exclude = files.flatMap((entry) => (entry.startsWith('!') ? entry.slice(1) : []));
+  const patterns = files.flatMap((entry) => (entry.startsWith('!') ? [] : `${entry}/**/*`));
+  const paths = globSync(patterns, { cwd: root, exclude })
     .concat('LICENSE', 'README.md', 'package.json')
     .filter((path) => path !== checksumsFile && statSync(join(root, path)).isFile())
     .sort();

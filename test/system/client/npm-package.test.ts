@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -40,6 +41,20 @@ beforeAll(() => {
 });
 
 afterAll(() => rmSync(directory, { recursive: true }));
+
+it('leaves out private keys that were created in the checkout', () => {
+  const checkout = join(directory, 'checkout');
+  for (const name of ['package.json', 'LICENSE', 'README.md', 'certs'])
+    cpSync(join(root, name), join(checkout, name), { recursive: true });
+  mkdirSync(join(checkout, 'dist'));
+  writeFileSync(join(checkout, 'certs/ca-key.pem'), '');
+  writeChecksums(checkout);
+  const packed = npm(checkout, ['pack', '--ignore-scripts', '--json', '--dry-run']);
+  for (const list of [packed, readFileSync(join(checkout, 'dist/SHA256SUMS'), 'utf8')]) {
+    expect(list).toContain('certs/ca-csr.json');
+    expect(list).not.toContain('ca-key.pem');
+  }
+});
 
 describe('the installed package', () => {
   it('is one package', () => {
