@@ -1,5 +1,6 @@
 import { constants } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
+
 /** TLS settings for all of a node's connections. */
 export interface TlsProtocol {
   readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
