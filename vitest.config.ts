@@ -87,6 +87,7 @@ const firstFiles = [
   ),
   '/test/compat/node-20/',
   '/test/e2e/',
+  '/test/compat/upgrade.',
   '/test/interop/etcd/clientv3.',
 ];
 
@@ -134,7 +135,7 @@ export default defineConfig({
       // Additional projects run by `.ci/run`.
       project('long', fullLength, shortenedTests),
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', realProcesses, [
+      project('system', { ...realProcesses, ...sharedWorkers }, [
         'test/{system,leaks}/**/*.test.ts',
         'test/compat/*.test.ts',
         colocatedInteropTests,
