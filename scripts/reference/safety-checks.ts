@@ -152,8 +152,8 @@ command that asks for confirmation anyway, such as \`apply --prune\`, shows the 
 If a command overwrites a value after a warning, a last hint gives the command that undoes the write, such as
 \`mokv revert site/motd --undo 48214\`. It includes the connection settings, and works as long as the
 [history](../using/history.md) has that revision. \`revert\` skips keys with a TTL or lease, so after \`set\` or \`copy\`, the
-hint restores such a value with \`get\` and \`set\`. There is no hint for \`shell-syntax\`, which is about the name of a key,
-or after a rename from one context to another.
+hint restores such a value with \`get\` and \`set\`. There is no hint after \`incr\` or a rename from one context to
+another, for \`shell-syntax\`, which is about the name of a key, or if you may not read the previous value.
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
 \`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and
