@@ -95,7 +95,7 @@ describe('the installed package', () => {
   it('ships the client as one unminified file', () => {
     for (const file of ['client.js', 'client.cjs']) {
       const code = readFileSync(join(directory, 'node_modules/mokv/dist', file), 'utf8');
-      expect(Math.max(...code.split('\n').map((line) => line.length))).toBeLessThan(500);
+      expect(code.length / code.split('\n').length, 'mean line length').toBeLessThan(100);
     }
   });
 
