@@ -31,6 +31,8 @@ export const releasedCommits: readonly string[] = readdirSync(releasedSamples, {
   .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
   .sort((one, other) => versionOf(one).localeCompare(versionOf(other), 'en', { numeric: true }));
 
+export const newestRelease = releasedCommits.at(-1) as string;
+
 /** The releases that tests build and run. The gate has two, so that it doesn't get slower with each release. */
 export const testedReleases: readonly string[] = releasedCommits.filter(
   (_, at, { length }) => isFullRun || at === 0 || at === length - 1,

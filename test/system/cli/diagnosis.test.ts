@@ -11,7 +11,11 @@ import { corruptValue, newestFileIn } from '../../support/processes/broken-node.
 import { currentProgram, type NodeProcess } from '../../support/processes/mokv-process.ts';
 import { createGossipCluster } from '../../support/processes/node-clusters.ts';
 import { PortForward } from '../../support/processes/port-forward.ts';
-import { hasReleased, releasedProgram } from '../../support/processes/released-build.ts';
+import {
+  hasReleased,
+  newestRelease,
+  releasedProgram,
+} from '../../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 
 /** A fault on n3, in a cluster with n1 as the leader. */
@@ -128,8 +132,8 @@ const situations: Situation[] = [
   },
   {
     name: 'old release',
-    canRun: hasReleased('c18bc58', 'the diagnosis of an old release'),
-    setup: { release: 'c18bc58' },
+    canRun: hasReleased(newestRelease, 'the diagnosis of an old release'),
+    setup: { release: newestRelease },
     cause: async ({ nodes }) => {
       for (const node of nodes.slice(0, 2)) {
         await node.end('SIGTERM');

@@ -24,7 +24,6 @@ describe('three nodes under steady writes', () => {
   let client: KvClient;
   let writers: SteadyWriter[] = [];
   let watch: CommandProcess;
-
   /** One plain grpc-js client per node. They are leader-unaware, so followers forward their writes. */
   let plain: readonly RawClient[] = [];
   const formerPlain: RawClient[] = [];
@@ -47,7 +46,6 @@ describe('three nodes under steady writes', () => {
     client = await connect(endpoints(), { ca, cert, key, timeoutMs: 30_000 });
     watch = new CommandProcess(['watch', 'mark'], { HOME: home, MOKV_ENDPOINTS: endpoints() });
     await watch.printed('watching');
-
     startPlainClients();
     const value = Buffer.from('v');
     // Throttle the writers so that they don't saturate the CPU for the whole test file.
@@ -222,7 +220,6 @@ describe('three nodes under steady writes', () => {
 
   it('have never rejected each other, and have kept every write', async () => {
     await Promise.all(writers.map((writer) => writer.end()));
-
     const written = writers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
     const lines = nodes.flatMap(({ log }) => log.split('\n'));
