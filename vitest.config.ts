@@ -136,12 +136,13 @@ export default defineConfig({
       project('long', fullLength, shortenedTests),
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
       project('system', { ...realProcesses, ...sharedWorkers }, [
-        'test/{system,leaks}/**/*.test.ts',
+        'test/system/**/*.test.ts',
         'test/compat/*.test.ts',
         colocatedInteropTests,
       ]),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
+      project('memory', { ...realProcesses, ...sharedWorkers }, ['test/{leaks,memory}/*.test.ts']),
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
       project('node-20', onOldestNode, [
         'test/{compat/node-20,leaks}/*.test.ts',

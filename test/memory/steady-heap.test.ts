@@ -15,7 +15,7 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
   };
   const program = `
     import v8 from 'node:v8';
-    import { limitHeapGrowth } from '${new URL('../../../src/node/runtime/memory/heap-growth.ts', import.meta.url)}';
+    import { limitHeapGrowth } from '${new URL('../../src/node/runtime/memory/heap-growth.ts', import.meta.url)}';
     let timer;
     globalThis.setTimeout = (work, _, ...words) => {
       timer = () => work(...words);

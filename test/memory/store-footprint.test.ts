@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { measureInSubprocess } from '../../support/kv/store-shapes.ts';
+import { measureInSubprocess } from '../support/kv/store-shapes.ts';
 
 /** Tolerance for V8 discarding compiled code between measurements. */
 const noiseBytes = 512 * 1024;

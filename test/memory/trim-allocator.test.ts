@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 const program = `
   import { setTimeout as delay } from 'node:timers/promises';
-  import { trimAllocator } from ${JSON.stringify(new URL('../../../src/node/runtime/memory/trim-allocator.ts', import.meta.url))};
+  import { trimAllocator } from ${JSON.stringify(new URL('../../src/node/runtime/memory/trim-allocator.ts', import.meta.url))};
   let pages = Array.from({ length: 16_000 }, () => Buffer.allocUnsafeSlow(8000).fill(1));
   pages = pages.filter((_, at) => at % 20 === 0);
   gc();

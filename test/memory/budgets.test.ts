@@ -2,15 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { until } from '../../support/poll.ts';
-import { startExpectingFailure } from '../../support/processes/broken-node.ts';
-import { NodeProcess } from '../../support/processes/mokv-process.ts';
-import {
-  createGossipCluster,
-  rolesOf,
-  untilVoters,
-} from '../../support/processes/node-clusters.ts';
-import { RawClient } from '../../support/raw-client.ts';
+import { until } from '../support/poll.ts';
+import { startExpectingFailure } from '../support/processes/broken-node.ts';
+import { NodeProcess } from '../support/processes/mokv-process.ts';
+import { createGossipCluster, rolesOf, untilVoters } from '../support/processes/node-clusters.ts';
+import { RawClient } from '../support/raw-client.ts';
 
 const mebibyte = Buffer.alloc(1024 * 1024, 'v');
 let home: string;
