@@ -88,6 +88,11 @@ export function clusterRecord(cluster: ClusterIdentity | undefined): object | nu
   return cluster === undefined ? null : { id: cluster.id, version: cluster.version };
 }
 
+export function newClusterShape(parts: SchemaParts) {
+  const { z, revisionSchema: rev } = parts;
+  return { node: z.string(), cluster: clusterSchema(parts), keys: z.number(), rev };
+}
+
 export function clusterSchema({ z }: SchemaParts) {
   return z.object({
     id: z.string(),

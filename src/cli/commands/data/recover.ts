@@ -12,11 +12,11 @@ import { defineCommand, type LocalRun } from '../../framework/command-context.ts
 import { printNote, printResult, writeLines } from '../../framework/output/output.ts';
 import {
   clusterRecord,
-  clusterSchema,
   formatManagedNextStep,
   formatPosition,
   loadData,
   locationFlags,
+  newClusterShape,
   positionRecord,
   positionSchema,
   resolveLocation,
@@ -36,10 +36,7 @@ this node: you would have two clusters. The previous data is kept in a subdirect
   schema: (parts) => {
     const { z, revisionSchema } = parts;
     return z.object({
-      node: z.string(),
-      cluster: clusterSchema(parts),
-      keys: z.number(),
-      rev: revisionSchema,
+      ...newClusterShape(parts),
       rev_before: revisionSchema,
       last: positionSchema(parts).describe('last log entry included in the recovered data'),
       removed: z.array(z.string()).describe('members removed from the cluster'),

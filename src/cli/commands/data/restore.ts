@@ -17,9 +17,9 @@ import {
 } from '../snapshot/snapshot.ts';
 import {
   clusterRecord,
-  clusterSchema,
   formatManagedNextStep,
   locationFlags,
+  newClusterShape,
   resolveLocation,
   tuneGc,
 } from './directory.ts';
@@ -44,10 +44,7 @@ so that they join it. The revision jumps far ahead of the backup's.`,
   schema: (parts) => {
     const { z, revisionSchema } = parts;
     return z.object({
-      node: z.string(),
-      cluster: clusterSchema(parts),
-      keys: z.number(),
-      rev: revisionSchema,
+      ...newClusterShape(parts),
       rev_before: revisionSchema.describe('revision of the backup'),
       data_dir: z.string(),
       ...usersSchema(z, 'with --with-users'),
