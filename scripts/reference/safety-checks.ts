@@ -150,10 +150,11 @@ command that asks for confirmation anyway, such as \`apply --prune\`, shows the 
 \`--no-input\`.
 
 If a command overwrites a value after a warning, a last hint gives the command that undoes the write, such as
-\`mokv revert site/motd --undo 48214\`. It includes the connection settings, and works as long as the
-[history](../using/history.md) has that revision. \`revert\` skips keys with a TTL or lease, so after \`set\` or \`copy\`, the
-hint restores such a value with \`get\` and \`set\`. There is no hint after \`incr\` or a rename from one context to
-another, for \`shell-syntax\`, which is about the name of a key, or if you may not read the previous value.
+\`mokv revert site/motd --undo 48214\`. It repeats the connection flags and variables, and works as long as the
+[history](../using/history.md) has that revision. \`revert\` skips keys with a TTL or lease. After \`set\` or \`copy\`, the
+hint therefore restores such a key with \`get\` and \`set\`, along with its lease or the TTL that it had left. There is no
+hint after \`incr\`, \`delete\`, a failed \`import\` or a rename from one context to another, for \`shell-syntax\`, which is
+about the name of a key, or if you may not read the previous value.
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
 \`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and

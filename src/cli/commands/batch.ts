@@ -109,10 +109,10 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
       }
     } finally {
       await printer.end();
+      await printUndoHint(run, overwrite);
     }
   });
   if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-  await printUndoHint(run, overwrite);
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 

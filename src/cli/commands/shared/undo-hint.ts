@@ -13,15 +13,16 @@ type Overwrite = { readonly revision: number } & ({ key: string } | { prefix: st
 /** If a safety check has warned instead of asking, prints the command that undoes the write. */
 export async function printUndoHint(run: Run, write: Overwrite): Promise<void> {
   if (!run.warnings?.length || write.revision === 0) return;
-  const command = 'key' in write ? await undoKey(run, write) : undoPrefix(run, write);
-  if (command) await writeLines(run.stderr, [`hint: to undo this write, run: ${command}`]);
+  const hint = 'key' in write ? await undoKey(run, write) : undoPrefix(run, write);
+  if (hint) await writeLines(run.stderr, [`hint: to undo this write, ${hint}`]);
 }
 
-/** Selects the folder, because a revert without a selection requires read access to the whole store. */
+/** Selects a folder, because a revert without a selection requires read access to the whole store. */
 function undoPrefix(run: Run, { revision, prefix }: Overwrite & { prefix: string }): string {
-  const folder = /^.*[/:]/s.exec(prefix)?.[0] ?? prefix;
-  const selection = folder && ` --prefix ${quoteOrPlaceholder(folder, 'PREFIX')}`;
-  return commandLine(run, `revert${selection} --undo ${revision} --whole`);
+  let folder = /^.*[/:]/s.exec(prefix)?.[0] ?? prefix;
+  while (folder && !quoteOrPlaceholder(folder, '')) folder = folder.replace(/[^/:]*.$/s, '');
+  const revert = `revert${folder && ` --prefix ${shellWord(folder)}`} --undo ${revision} --whole`;
+  return `except for keys with a TTL or lease, run: ${commandLine(run, revert)}`;
 }
 
 /** Returns undefined if the value is the same as before, or if the user cannot read the previous one. */
@@ -33,13 +34,16 @@ async function undoKey(run: Run, { revision, key }: Overwrite & { key: string })
   );
   const [before, after] = versions instanceof MokvError ? [] : versions;
   if (!before || !after || Buffer.compare(before.value, after.value) === 0) return undefined;
-  const word = quoteOrPlaceholder(key, 'KEY');
+  const word = quoteOrPlaceholder(key, '');
+  if (!word) return undoPrefix(run, { revision, prefix: key });
   if (![before, after].some((item) => item.expiresAtMs || item.leaseId))
-    return commandLine(run, `revert ${word} --undo ${revision}`);
+    return `run: ${commandLine(run, `revert ${word} --undo ${revision}`)}`;
   // `revert` skips keys that expire. If `get` fails, --strict keeps `set` from storing its empty output.
   const guard = before.value.length > 0 ? '--strict' : '--allow-empty';
   const get = commandLine(run, `get ${word} --rev ${revision - 1} --raw`);
-  return `${get} | ${commandLine(run, `set ${word} --keep-ttl --if-rev ${revision} ${guard}`)}`;
+  const ttl = before.expiresAtMs ? ` --ttl ${Math.ceil((before.remainingMs || 1) / 1000)}s` : '';
+  const lease = before.leaseId ? ` --lease ${before.leaseId}` : '';
+  return `run: ${get} | ${commandLine(run, `set ${word}${ttl}${lease} --if-rev ${revision} ${guard}`)}`;
 }
 
 /** Spells out the connection, because the reader's shell may lack the variables that a script has set. */
