@@ -29,7 +29,7 @@ export function dismissCoverage(coverage: BackupCoverage | undefined): BackupCov
   const names = coverage?.members.map(({ id }) => id).join(', ');
   if (!names) return coverage && { members: [], dismissed: true };
   throw new MokvError('CONDITION_FAILED', `backup-dir is still set on ${names}`, {
-    hint: "restart those members without their backup settings, or remove any that are gone for good with 'mokv member remove'",
+    hint: "restart those members without their backup settings, including any in managed.yaml, or remove any that are gone for good with 'mokv member remove'",
   });
 }
 
