@@ -1,4 +1,4 @@
-/** Converts the name of an option, such as `tokenFile`, to that of its flag. */
+/** Converts an option name such as `tokenFile` to its flag name. */
 export function kebabCase(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
