@@ -337,7 +337,7 @@ export class ClusterClient {
     return response.level;
   }
 
-  /** Drains a node, so that it gives up leadership and reports not ready. Pass `false` to undo. */
+  /** Drains a node, so that it avoids leadership and reports not ready. Pass `false` to undo. */
   async drain(drained: boolean, options: NodeCallOptions = {}): Promise<void> {
     await this.#calls.unary(clusterService.drain, { drained }, callKinds.change, options);
   }

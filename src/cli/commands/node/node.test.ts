@@ -117,6 +117,69 @@ describe('node drain and undrain', () => {
   });
 });
 
+describe('node drain of the last undrained voter', () => {
+  const consequence = 'a drained node keeps leading, and load balancers see no ready voter';
+  const drained = { drained: true, notReadyReason: 'drained' };
+  const silent = { exit: 0, stdout: 'n1: drained\n', stderr: '' };
+
+  function setSecondAtLeader(fields: { state?: string; voter?: boolean }): void {
+    const [n1 = {}, n2] = server.status.servers ?? [];
+    server.status = { ...server.status, servers: [n1, { ...n2, ...fields }] };
+  }
+
+  beforeEach(() => {
+    server.status = { ...server.status, ...drained };
+    second.status = { nodeId: 'n2', leaderId: 'n1', ...drained };
+  });
+
+  it('only warns, even in strict mode and with JSON output', async () => {
+    const stderr = `mokv: every voter is drained: ${consequence}\nhint: run 'mokv node undrain n1'\n`;
+    expect(await mokv('node drain n1 --strict')).toEqual({ ...silent, stderr });
+    expect(await mokv('node drain n1 -j')).toEqual({
+      exit: 0,
+      stdout: '{"nodes":[{"id":"n1","error":null,"drained":true}]}\n',
+      stderr,
+    });
+    expect(await mokv('node drain n1 -q')).toEqual({ ...silent, stdout: '' });
+  });
+
+  it('names the undrained voters that are down', async () => {
+    second.stop();
+    setSecondAtLeader({ state: 'unreachable' });
+    expect((await mokv('node drain n1')).stderr).toBe(
+      `mokv: no undrained voter is available (n2 is unreachable): ${consequence}\n` +
+        "hint: run 'mokv node undrain n1', or bring back n2\n",
+    );
+  });
+
+  it('does not count a non-voter', async () => {
+    second.status = { nodeId: 'n2', ready: true };
+    setSecondAtLeader({ voter: false });
+    expect((await mokv('node drain n1')).stderr).toContain('every voter is drained');
+  });
+
+  it.each([{ ready: true }, { notReadyReason: 'no-leader' }])(
+    'is silent if a voter that a new leader has not reached yet reports %o',
+    async (own) => {
+      second.status = { nodeId: 'n2', ...own };
+      setSecondAtLeader({ state: 'unreachable' });
+      expect(await mokv('node drain n1')).toEqual(silent);
+    },
+  );
+
+  it('is silent if only the leader gets a response from a voter', async () => {
+    second.behavior = () => 'hang';
+    setSecondAtLeader({ state: 'healthy' });
+    expect(await mokv('node drain n1')).toEqual(silent);
+  });
+
+  it('is silent if the check is denied', async () => {
+    server.behavior = () =>
+      server.changes.length > 0 ? new MokvError('PERMISSION_DENIED', 'you may not') : 'respond';
+    expect(await mokv('node drain n1')).toEqual(silent);
+  });
+});
+
 it('node reload and log-level target every node', async () => {
   expect((await mokv('node reload --all')).stdout).toBe('n1: reloaded\nn2: reloaded\n');
   server.answers.setLogLevel = ({ level }: { level: string }) => ({ level: level || 'info' });

@@ -1,17 +1,25 @@
 import { fetchClusterView } from '../../../client/administration/fetch-cluster-view.ts';
 import { assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
-import { isVoter } from '../../../client/health/members.ts';
+import type { ClusterView } from '../../../client/health/cluster-view.ts';
+import { idsOf } from '../../../client/health/finding.ts';
+import { isVoter, memberRecords } from '../../../client/health/members.ts';
 import { promotionNotes } from '../../../client/health/quorum.ts';
+import { describeState, ownState } from '../../../client/health/states.ts';
 import { okToStop } from '../../../shared/cluster/member-state.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
-import { argument, flag, type OptionsOf } from '../../framework/arguments/flags.ts';
+import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
-import { isJson, printNote, printResult } from '../../framework/output/output.ts';
+import { isJson, printNote, printResult, printWarning } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { actOnNodes, allFlag } from '../shared/call-nodes.ts';
 import { infoCommand } from './node-info.ts';
+
+const limits = {
+  /** How long `drain` spends looking for an undrained voter. The result only decides a warning. */
+  voterCheckMs: 500,
+} as const;
 
 const nodeArgument = argument('[node]', 'node name (optional with a single endpoint)');
 
@@ -56,7 +64,7 @@ export const command: GroupDeclaration = {
       arguments: [nodeArgument],
       timeout: '10s',
       schema: drainedSchema,
-      action: (run, id?: string) => drainNodes(run, id, { drained: true }),
+      action: drainNode,
     }),
     undrain: defineCommand({
       sentence: 'Return a drained node to service.',
@@ -65,7 +73,7 @@ export const command: GroupDeclaration = {
       arguments: [nodeArgument],
       flags: [allFlag],
       schema: drainedSchema,
-      action: (run, id?: string) => drainNodes(run, id, { drained: false }),
+      action: undrainNodes,
     }),
     reload: defineCommand({
       sentence: "Reload a node's certificates and ACL files.",
@@ -126,14 +134,51 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
   });
 }
 
-function drainNodes(
-  run: Run<Partial<OptionsOf<typeof allFlag>>>,
-  id: string | undefined,
-  { drained }: { readonly drained: boolean },
-): Promise<void> {
+async function drainNode(run: Run, id?: string): Promise<void> {
+  let view: ClusterView | undefined;
+  await actOnNodes(run, id, async (client, call) => {
+    await client.cluster.drain(true, call);
+    // Check afterward, so that the last of several concurrent drains sees the others.
+    const deadline = Math.min(call.deadline, Date.now() + limits.voterCheckMs);
+    view = await fetchClusterView(client, { deadline, signal: call.signal }).catch(ignoreMokvError);
+    return { text: 'drained', record: { drained: true } };
+  });
+  if (view) await warnIfNoVoterIsLeft(run, view);
+}
+
+/**
+ * Warns if every voter is known to be drained or unavailable. This is not a safety check, which strict mode would turn
+ * into a refusal.
+ */
+async function warnIfNoVoterIsLeft(run: Run, view: ClusterView): Promise<void> {
+  const voters = memberRecords(view).filter(isVoter);
+  const drained = voters.find((voter) => voter.drained);
+  const others = voters
+    .filter((voter) => !voter.drained)
+    .map(({ id, state }) => {
+      // Prefer the voter's own report: after a handover, the new leader has not heard from every voter yet.
+      const node = view.nodes.get(id);
+      return { id, state: node ? ownState(node) : state };
+    });
+  // A voter briefly has no leader during the handover that the drain caused.
+  const mayBeReady = others.some(({ state }) =>
+    ['healthy', 'no-leader', 'unknown'].includes(state),
+  );
+  if (drained === undefined || mayBeReady) return;
+  const states = others.map(({ id, state }) => describeState(id, state)).join(', ');
+  const cause = states ? `no undrained voter is available (${states})` : 'every voter is drained';
+  const leading = view.status.leaderId === '' ? '' : 'a drained node keeps leading, and ';
+  await printWarning(
+    run,
+    `${cause}: ${leading}load balancers see no ready voter`,
+    `run 'mokv node undrain ${drained.id}'${states && `, or bring back ${idsOf(others).join(' or ')}`}`,
+  );
+}
+
+function undrainNodes(run: Run<typeof allFlag>, id?: string): Promise<void> {
   return actOnNodes(run, id, async ({ cluster }, call) => {
-    await cluster.drain(drained, call);
-    return { text: drained ? 'drained' : 'no longer drained', record: { drained } };
+    await cluster.drain(false, call);
+    return { text: 'no longer drained', record: { drained: false } };
   });
 }
 
