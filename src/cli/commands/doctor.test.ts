@@ -12,6 +12,8 @@ import {
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { encodeEvent } from '../../shared/events/event-codec.ts';
 
 stallProofClockForFile();
 
@@ -63,6 +65,25 @@ describe('doctor', () => {
         /clock skew.*n1 is 1h0m behind.*store clock.*2h0m ahead of n1/s,
       ),
     });
+  });
+
+  it("reports rapid elections by the node's clock, and works without access to events", async () => {
+    const wallClockMs = Date.now() - 3_600_000;
+    server.status = { ...server.status, wallClockMs };
+    server.clusterEvents = [1, 2, 3, 4, 5, 6].map((term) => ({
+      ...encodeEvent({ code: 'leader-elected', leader: 'n1', term }),
+      cause: '',
+      nodeId: 'n1',
+      timeMs: wallClockMs,
+    }));
+    expect(await mokv('doctor')).toMatchObject({
+      exit: 8,
+      stdout: expect.stringMatching(/^warning: the leader keeps changing.*n1 saw 6 elections/s),
+    });
+    expect((await mokv('status')).stdout).toContain('! the leader keeps changing');
+    server.behavior = (method) =>
+      method === 'events' ? new MokvError('PERMISSION_DENIED', 'you may not') : 'respond';
+    expect(await mokv('doctor')).toMatchObject({ exit: 0 });
   });
 
   it('prints a single line for a healthy cluster', async () => {

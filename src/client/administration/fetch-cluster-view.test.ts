@@ -7,6 +7,7 @@ import { fetchClusterView } from './fetch-cluster-view.ts';
 
 const view = viewOf({ nodes: { ...nodes, n3: { nodeId: 'n3', notReadyReason: 'replaying' } } });
 const timeOut = () => Promise.reject(new MokvError('DEADLINE_EXCEEDED', 'no answer'));
+async function* noEvents() {}
 
 it.each([
   ['relays its status', async (id: string) => view.nodes.get(id), 60_000, 'replaying'],
@@ -19,6 +20,7 @@ it.each([
     const cluster = {
       status: async () => view.status,
       leaderStatus: timeOut,
+      events: noEvents,
       statusAt: timeOut,
       relayedStatus,
     };
@@ -41,6 +43,7 @@ it.each([
     const cluster = {
       status: async () => view.status,
       leaderStatus: timeOut,
+      events: noEvents,
       statusAt: async (address: string) => {
         attempts.push(address);
         if (attempts.filter((one) => one === address).length <= failures)
@@ -65,6 +68,7 @@ it('retries a slow member that already answered through a load balancer', async 
   const cluster = {
     status: async () => follower.status,
     leaderStatus: async () => view.status,
+    events: noEvents,
     statusAt: async (address: string) => {
       if (attempted.has(address))
         return nodeOf(view.status.servers.find(({ addr }) => addr === address)?.id);

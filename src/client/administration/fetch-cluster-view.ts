@@ -10,6 +10,11 @@ import {
   type ClusterView,
   rpcAddressOf,
 } from '../health/cluster-view.ts';
+import {
+  electionLimits,
+  findRapidElections,
+  type RapidElections,
+} from '../health/rapid-elections.ts';
 import { stateAtLeader } from '../health/states.ts';
 import type { CallOptions } from '../kv-api.ts';
 
@@ -29,6 +34,7 @@ interface StatusClient {
     leaderStatus(call: CallOptions): Promise<Status>;
     statusAt(address: string, call: CallOptions): Promise<Status>;
     relayedStatus(id: string, call: CallOptions): Promise<Status | undefined>;
+    events(request: { last: number }, call: CallOptions): AsyncIterable<mokv.v1.ClusterEvent>;
   };
   readonly gossip: { members(call: CallOptions): Promise<mokv.v1.MembersResponse> };
 }
@@ -101,8 +107,9 @@ export async function fetchClusterView(
     if (hasTime && isTimeout(failure)) unresponsive.push(id);
   };
 
-  const [pool] = await Promise.all([
+  const [pool, rapidElections] = await Promise.all([
     gossip.members(within(limits.essentialMs)).catch(ignoreMokvError),
+    fetchRapidElections(cluster, clocks, within(limits.nodeMs)).catch(ignoreMokvError),
     first.role !== 'leader' && collect(undefined, cluster.leaderStatus(within(limits.essentialMs))),
     ...first.servers.map(queryDirectly),
   ]);
@@ -119,7 +126,21 @@ export async function fetchClusterView(
   for (const [id, failure] of failures) if (nodes.has(id) && isTimeout(failure)) queried.delete(id);
   await Promise.all(status.servers.map(queryDirectly));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
-  return { first, status, pool, nodes: sorted, now: Date.now(), clocks, failures, unresponsive };
+  const view = { first, status, pool, nodes: sorted, clocks, failures, unresponsive };
+  return { ...view, now: Date.now(), rapidElections };
+}
+
+/** Reads any one node's recent events. Their age is measured on that node's clock, or on a peer's if its status is pending. */
+async function fetchRapidElections(
+  cluster: StatusClient['cluster'],
+  clocks: ReadonlyMap<string, ClockOffset>,
+  call: CallLimits,
+): Promise<RapidElections | undefined> {
+  const events: mokv.v1.ClusterEvent[] = [];
+  for await (const event of cluster.events({ last: electionLimits.eventsMax }, call))
+    events.push(event);
+  const offset = clocks.get(events[0]?.nodeId ?? '') ?? [...clocks.values()][0];
+  return findRapidElections(events, Date.now() + (offset?.minMs ?? 0));
 }
 
 function isTimeout(failure: MokvError | undefined): boolean {

@@ -380,7 +380,8 @@ it('reports a drained node without marking the cluster unhealthy', () => {
         subjects: ['n2'],
         severity: 'notice',
         what: 'n2 is drained',
-        evidence: 'a drained node gives up leadership and reports itself as not ready',
+        evidence:
+          'a drained node reports itself as not ready, and leads only if no undrained voter is healthy',
         fix: 'mokv node undrain n2',
       },
     ],

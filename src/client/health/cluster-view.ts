@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Build } from '../../shared/version.ts';
+import type { RapidElections } from './rapid-elections.ts';
 
 const limits = {
   /**
@@ -32,6 +33,8 @@ export interface ClusterView {
   readonly failures?: ReadonlyMap<string, MokvError>;
   /** Members whose status request also timed out when relayed through the leader. */
   readonly unresponsive?: readonly string[];
+  /** Set while the leader keeps changing. The reports may then come from different terms. */
+  readonly rapidElections?: RapidElections | undefined;
 }
 
 /**
@@ -75,8 +78,11 @@ export function hasRecentContact({ status }: ClusterView, id: string): boolean {
 
 /** Whether the cluster has a leader that this client cannot reach. */
 export function isLeaderUnreachable(view: ClusterView): boolean {
-  const { role, leaderId } = view.status;
-  return role !== 'leader' && leaderId !== '' && hasRecentContact(view, leaderId);
+  const { role, leaderId, term } = view.status;
+  if (role === 'leader' || leaderId === '') return false;
+  const reply = view.nodes.get(leaderId);
+  const hasSteppedDown = reply !== undefined && reply.role !== 'leader' && reply.term >= term;
+  return !hasSteppedDown && hasRecentContact(view, leaderId);
 }
 
 /** Returns the members that the leader can reach but this client cannot. */

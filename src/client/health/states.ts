@@ -18,6 +18,7 @@ type Status = mokv.v1.StatusResponse;
 export function stateOf(view: ClusterView, id: string): MemberState {
   const { status, nodes, unresponsive } = view;
   const node = nodes.get(id);
+  if (node && keepsUpWithElections(view, node)) return stateAcrossElections(node);
   const own = node && (node.blank ? 'not-voting' : ownState(node));
   if (status.role !== 'leader')
     return own ?? (isLeaderUnreachable(view) ? 'unknown' : 'unreachable');
@@ -27,6 +28,22 @@ export function stateOf(view: ClusterView, id: string): MemberState {
     return hasJustStopped || unresponsive?.includes(id) ? 'unreachable' : reported;
   }
   return worseOf(reported, own);
+}
+
+/** `lagMs` is unset until a node has caught up after starting. */
+function keepsUpWithElections({ rapidElections }: ClusterView, node: Status): boolean {
+  if (rapidElections === undefined || node.blank) return false;
+  return node.term >= rapidElections.firstTerm && node.lagMs != null;
+}
+
+/**
+ * Ignores what each election causes: a member briefly has no leader, and the new leader lists it as unreachable or not
+ * voting until their first heartbeat.
+ */
+function stateAcrossElections(node: Status): MemberState {
+  const own = ownState(node);
+  if (own !== 'no-leader') return own;
+  return node.drained ? 'drained' : 'healthy';
 }
 
 function worseOf(reported: MemberState, own: MemberState): MemberState {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import * as example from '../../../../test/support/client/example-view.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../../../client/health/assess.ts';
 import { renderChecks } from './check.ts';
@@ -51,6 +52,30 @@ describe('clusterChecks', () => {
       { state: 'warning', text: 'n3 is 1 entry behind', value: 4999 },
     ]);
     expect(checksOf(status)[3]?.text).toBe('n2 is 4999 entries behind');
+  });
+
+  it('blames rapid elections, not the voters that the newest leader has yet to reach', () => {
+    const peers = [2, 3].map((number) =>
+      example.peer(number, { matchIndex: 0, lastContactMs: null }),
+    );
+    const status = { ...example.status, peers };
+    const current = { term: 7, lagMs: 0 };
+    const nodes = { n1: status, n2: example.node(2, current), n3: example.node(3, current) };
+    const rapidElections = {
+      observer: 'n1',
+      count: 6,
+      spanMs: 900,
+      firstTerm: 2,
+      lastTerm: 7,
+      leaders: ['n1', 'n2'],
+    };
+    const checks = clusterChecks(
+      assess({ ...example.viewOf({ status, nodes }), rapidElections }),
+      thresholds,
+    );
+    expect(checks.filter(({ state }) => state !== 'ok')).toMatchObject([
+      { name: 'leader', state: 'warning', text: expect.stringContaining('keeps changing') },
+    ]);
   });
 
   it('passes a healthy cluster', () => {

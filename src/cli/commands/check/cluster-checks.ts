@@ -111,8 +111,14 @@ function measureVoters(input: Input): Measurement {
   return { state: 'critical', text: `${text}, expected ${input.voters}`, value };
 }
 
-function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Input): Measurement {
-  if (status.role !== 'leader') return { text: 'unknown', value: 0 };
+/** Only a leader measures lag and contact, and each new leader starts from scratch. */
+function hasStableLeader({ status, rapidElections }: Input): boolean {
+  return status.role === 'leader' && rapidElections === undefined;
+}
+
+function measureLag(input: Input): Measurement {
+  if (!hasStableLeader(input)) return { text: 'unknown', value: 0 };
+  const { members, maxLag = Number.POSITIVE_INFINITY } = input;
   const byLag = members
     .map((member) => ({ ...member, lag: member.lag ?? 0 }))
     .toSorted((a, b) => b.lag - a.lag);
@@ -128,8 +134,10 @@ function measureLag({ status, members, maxLag = Number.POSITIVE_INFINITY }: Inpu
   return { state: 'warning', text: `${worst.id} is ${entries}behind`, value };
 }
 
-function measureContact({ status: { role, peers }, maxContact }: Input): Measurement {
-  if (role !== 'leader') return { text: 'unknown', value: 0 };
+function measureContact(input: Input): Measurement {
+  if (!hasStableLeader(input)) return { text: 'unknown', value: 0 };
+  const { status, maxContact } = input;
+  const { peers } = status;
   const value = Math.max(0, ...peers.map(({ lastContactMs }) => lastContactMs ?? 0));
   const silent = peers.flatMap(({ id, lastContactMs }) => {
     if (lastContactMs == null) return `${id} has never responded to this leader`;

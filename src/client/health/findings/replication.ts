@@ -5,6 +5,7 @@ import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../clus
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type MemberDetails } from '../members.ts';
 import { healthyVotersText, promotionNotes, quorumSeverity, speaksForQuorum } from '../quorum.ts';
+import type { RapidElections } from '../rapid-elections.ts';
 import { describeState } from '../states.ts';
 
 const directAccessFix = 'run this command from a host that can reach every node directly';
@@ -27,7 +28,8 @@ export function* memberFindings(facts: HealthContext): Findings {
       severity: 'notice',
       subjects,
       what: describeState(id, 'drained'),
-      evidence: 'a drained node gives up leadership and reports itself as not ready',
+      evidence:
+        'a drained node reports itself as not ready, and leads only if no undrained voter is healthy',
       fix: `mokv node undrain ${id}`,
     };
   }
@@ -157,7 +159,12 @@ function reviveFix(facts: HealthContext, ids: readonly string[]): string {
 }
 
 export function* quorumFindings(facts: HealthContext): Findings {
-  yield* facts.status.role === 'leader' ? toleranceFindings(facts) : [leaderFinding(facts)];
+  const { status, quorum, rapidElections } = facts;
+  if (rapidElections) yield rapidElectionsFinding(facts, rapidElections);
+  const isBetweenLeaders =
+    rapidElections && quorum.failureTolerance >= 0 && !isLeaderUnreachable(facts);
+  if (status.role === 'leader' || isBetweenLeaders) yield* toleranceFindings(facts);
+  else yield leaderFinding(facts);
   const subjects = unreachableFromClient(facts);
   if (subjects.length === 0) return;
   const isRelayed = subjects.every((id) => facts.nodes.has(id));
@@ -168,6 +175,29 @@ export function* quorumFindings(facts: HealthContext): Findings {
     what: `could not check the data${isRelayed ? '' : ', certificates and access rules'} on ${subjects.join(', ')}`,
     evidence: 'reachable from the leader, but not from this client',
     fix: directAccessFix,
+  };
+}
+
+function rapidElectionsFinding({ members }: HealthContext, elections: RapidElections): Finding {
+  const { observer, spanMs, firstTerm, lastTerm, leaders } = elections;
+  const drained = idsOf(members.filter((member) => member.drained));
+  // Drained nodes of 0.5 and earlier hand the leadership back and forth.
+  const drainedLeaders = drained.filter((id) => leaders.includes(id));
+  return {
+    code: 'rapid-elections',
+    severity: 'warning',
+    subjects: leaders,
+    what: 'the leader keeps changing: requests are delayed and may fail',
+    brief: 'rapid elections',
+    evidence:
+      `${observer} saw ${elections.count} elections in ${formatShortDuration(spanMs)} ` +
+      `(terms ${firstTerm} to ${lastTerm}), won by ${leaders.join(', ')}` +
+      (drained.length > 0 ? `; drained: ${drained.join(', ')}` : ''),
+    fix:
+      drainedLeaders.length > 0
+        ? drainedLeaders.map((id) => `mokv node undrain ${id}`).join(' && ')
+        : "run 'mokv events --since 1m' to see the cause of each election; stop any script that requests transfers, or fix the node or link that fails",
+    check: 'leader',
   };
 }
 
