@@ -18,8 +18,9 @@ export interface Profile {
   readonly seed: number;
   readonly voters: number;
   readonly nonvoters: number;
-  /** Whether all initial servers bootstrap together. Otherwise, one bootstraps and the rest are added. */
+  /** Whether all initial servers bootstrap together. Otherwise, one bootstraps and the rest join. */
   readonly bootstrapAll: boolean;
+  readonly removeDeadAfterMs: number | undefined;
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
   /** Whether memory is too tight for two stores, so a node must drop its store before loading a snapshot. */
@@ -81,6 +82,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     voters: rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
     nonvoters: rng.chance(0.2) ? 1 : 0,
     bootstrapAll: rng.chance(0.5),
+    removeDeadAfterMs: createRng(seed, 'dead').chance(0.2) ? 4000 : undefined,
     settings: withLogBytes(
       { ...settingsOf(rng, { tickMs, latencyMeanMs, singleCommands }), preVote },
       createRng(seed, 'log').pick([100_000, 1e9, 1e9]),

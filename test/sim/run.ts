@@ -1,9 +1,11 @@
-import type { Configuration, Server } from '../../src/node/raft/membership/configuration.ts';
+import type { Configuration } from '../../src/node/raft/membership/configuration.ts';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 import { InvariantViolation } from '../../src/shared/invariant.ts';
 import { bootstrapWrite } from '../support/raft/raft-disk.ts';
 import { ClusterObserver } from './checkers/cluster-observer.ts';
 import { checkKeys } from './checkers/keys.ts';
 import { diskAllowanceMs } from './checkers/liveness.ts';
+import { findWrongMember } from './checkers/membership.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
 import { BulkClient } from './clients/bulk-client.ts';
@@ -13,12 +15,14 @@ import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
 import type { ScheduledFault } from './faults/fault.ts';
+import { drain } from './faults/machine-faults.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { Operator } from './faults/operator.ts';
 import { Outsiders } from './faults/outsiders.ts';
 import { History } from './history.ts';
 import { Machine } from './machine/machine.ts';
 import { type MarkName, Marks } from './marks.ts';
+import { Gossip } from './network/gossip.ts';
 import { KnownAddresses } from './network/known-addresses.ts';
 import { Network } from './network/network.ts';
 import { type Profile, scheduleOf } from './profile.ts';
@@ -55,8 +59,11 @@ const limits = {
   electionTimeoutsToCommit: 10,
   electionTimeoutsToConverge: 20,
   electionTimeoutsUndisturbed: 10,
-  /** The time allowed for the operator to replace lost servers before the cluster must be stable. */
-  repairMs: 20_000,
+  /** The time allowed for the operator's commands, and for the leader's longest backoff after a failed change. */
+  repairMs: 75_000,
+  /** The leadership has settled once it has not changed for this many election timeouts. */
+  electionTimeoutsSettled: 12,
+  electionTimeoutsToSettle: 100,
 } as const;
 
 /** The members of the newest committed configuration. */
@@ -76,6 +83,8 @@ export async function run(
   try {
     await simulation.runSafetyPhase(faults);
     await simulation.healAndRecover();
+    await simulation.awaitMembership();
+    await simulation.awaitLeadership();
     await simulation.runTrials(faults);
     await simulation.quiesce();
     simulation.checkEnd();
@@ -125,6 +134,7 @@ class Simulation {
       marks: this.#marks,
       rng,
       network,
+      gossip: new Gossip(() => this.#world, createRng(seed, 'gossip')),
       watch,
       machines,
       knownAddresses: new KnownAddresses(createRng(seed, 'places'), () => this.#scheduler.now),
@@ -142,7 +152,7 @@ class Simulation {
       watch,
       rng: createRng(seed, 'operator'),
       machines,
-      newMachine: () => this.#newServer(),
+      newMachine: (nonVoter) => this.#newServer(nonVoter),
     });
     this.#clients = this.#clientsOf('client', profile.workload.clients).map(
       (options) => new Client(options),
@@ -156,7 +166,6 @@ class Simulation {
     ];
     for (const options of this.#clientsOf('watcher', watchers)) new ChangeWatcher(options).start();
     if (watchers > 0) watch.lags.start();
-    this.#admitOthers();
     const parts = { world, network, watch, machines, outsiders };
     this.#nemesis = new Nemesis({ ...parts, operator: this.#operator, clients: this.#clients });
   }
@@ -184,9 +193,38 @@ class Simulation {
         `no write was acknowledged within ten election timeouts after faults stopped; ${leader}`,
       );
     }
-    await this.#waitFor(() => this.#operator.isIdle, limits.repairMs);
-    this.#operator.stop();
     for (const client of [...this.#clients, ...this.#sessions]) client.stop();
+  }
+
+  /** I33: every running machine becomes the member that it is meant to be. */
+  async awaitMembership(): Promise<void> {
+    const { committedLog } = this.#watch;
+    const findWrong = () =>
+      findWrongMember(this.#machines, committedLog.latestConfiguration, this.#operator);
+    await this.#waitFor(() => this.#operator.isIdle && !findWrong(), limits.repairMs);
+    const wrong = findWrong();
+    if (wrong !== undefined) throw new Violation('I33', `${wrong}, long after faults stopped`);
+  }
+
+  /** I34: the leadership settles, however many nodes are drained. Then returns them to service for the trials. */
+  async awaitLeadership(): Promise<void> {
+    const { electionTimeoutMs } = this.#profile.settings;
+    let term = 0;
+    let since = 0;
+    const hasSettled = (): boolean => {
+      const { now } = this.#scheduler;
+      const current = this.#watch.leaderOf()?.raft.term;
+      if (current !== term) [term, since] = [current ?? 0, now];
+      return now - since >= limits.electionTimeoutsSettled * electionTimeoutMs;
+    };
+    await this.#waitFor(hasSettled, limits.electionTimeoutsToSettle * electionTimeoutMs);
+    if (!hasSettled())
+      throw new Violation(
+        'I34',
+        `the leadership has not settled in term ${term}, long after faults stopped`,
+      );
+    this.#operator.stop();
+    for (const machine of this.#machines) drain(machine, false);
   }
 
   /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */
@@ -281,47 +319,44 @@ class Simulation {
     this.#watch.lags.healed();
     this.#network.heal();
     this.#world.knownAddresses.heal();
+    this.#world.gossip.heal();
     for (const machine of this.#machines) machine.heal();
   }
 
   #bootstrap(): void {
-    const { voters, nonvoters, bootstrapAll } = this.#profile;
-    for (let number = 0; number < voters + nonvoters; number += 1) this.#newMachine();
-    const founders = bootstrapAll ? this.#machines : this.#machines.slice(0, 1);
-    const configuration: Configuration = {
-      servers: founders.map(({ id, address, number }) => ({
+    const { voters, nonvoters, bootstrapAll, clusterVersion } = this.#profile;
+    const machines = Array.from({ length: voters + nonvoters }, (_, number) =>
+      this.#newMachine(number >= voters),
+    );
+    if (bootstrapAll && clusterVersion === clusterVersions.first) {
+      // A version without `founders` needs hashicorp/raft's kind of bootstrap: the same first entry on every disk.
+      const servers = machines.map(({ id, address, setup }) => ({
         id,
         address,
-        suffrage: this.#firstSuffrage(number),
-      })),
-    };
-    for (const machine of founders) machine.bootstrap(bootstrapWrite(configuration));
-    for (const machine of this.#machines.slice(founders.length)) machine.start();
-  }
-
-  /** Adds the servers that were not part of the bootstrap through normal membership changes. */
-  #admitOthers(): void {
-    if (this.#profile.bootstrapAll) return;
-    for (const machine of this.#machines.slice(1)) {
-      this.#operator.admit(machine, this.#firstSuffrage(machine.number));
+        suffrage: setup.nonVoter ? ('nonvoter' as const) : ('voter' as const),
+      }));
+      for (const machine of machines) machine.bootstrap(bootstrapWrite({ servers }));
+      return;
+    }
+    const founders = bootstrapAll ? machines.slice(0, voters).map(({ id }) => id) : [];
+    for (const machine of machines) {
+      const bootstrap = !bootstrapAll && machine.number === 0;
+      machine.setup = { ...machine.setup, founders, bootstrap };
+      machine.start();
     }
   }
 
-  #firstSuffrage(number: number): Server['suffrage'] {
-    return number < this.#profile.voters ? 'voter' : 'nonvoter';
-  }
-
-  #newMachine(): Machine {
+  #newMachine(nonVoter: boolean): Machine {
     const machine = new Machine(this.#machines.length, this.#world);
+    machine.setup = { ...machine.setup, nonVoter };
     this.#machines.push(machine);
     return machine;
   }
 
-  /** Starts a new server on the newest version in use, since an older one may not support the cluster version. */
-  #newServer(): Machine {
-    const machine = this.#newMachine();
+  /** Sets up a new server with the newest version in use, since an older one may not support the cluster version. */
+  #newServer(nonVoter: boolean): Machine {
+    const machine = this.#newMachine(nonVoter);
     machine.install(Math.max(...this.#machines.map(({ clusterVersion }) => clusterVersion)));
-    machine.start();
     return machine;
   }
 

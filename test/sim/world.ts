@@ -14,7 +14,9 @@ import type { ChangeFeed } from '../../src/node/start/local-node.ts';
 import type { LogView } from './checkers/log-view.ts';
 import type { CrashPoint, DiskFailure } from './faults/fault.ts';
 import type { Clock } from './machine/clock.ts';
+import type { NodeMembership } from './machine/node-membership.ts';
 import type { Marks } from './marks.ts';
+import type { Gossip } from './network/gossip.ts';
 import type { KnownAddresses } from './network/known-addresses.ts';
 import type { Links } from './network/links.ts';
 import type { Profile } from './profile.ts';
@@ -31,6 +33,7 @@ export interface World {
   readonly marks: Marks;
   readonly rng: { readonly net: Rng; readonly disk: Rng; readonly process: Rng };
   readonly network: SimNetwork;
+  readonly gossip: Gossip;
   readonly watch: Observer;
   /** All machines, including the removed ones. */
   readonly machines: readonly SimMachine[];
@@ -63,8 +66,16 @@ export interface RecoveredState {
   readonly store: Store;
 }
 
+/** The settings in a machine's configuration file that concern membership. */
+export interface Setup {
+  readonly bootstrap: boolean;
+  readonly founders: readonly string[];
+  readonly nonVoter: boolean;
+}
+
 export interface SimMachine {
   readonly id: string;
+  readonly setup: Setup;
   readonly address: string;
   /** The machine's zero-based index in the run. */
   readonly number: number;
@@ -90,7 +101,10 @@ export interface RunningProcess {
   readonly machine: SimMachine;
   /** The highest cluster version that this process supports. */
   readonly clusterVersion: number;
+  readonly hasDirectoryId: boolean;
   readonly raft: Raft;
+  /** Undefined on an outsider, which is in no gossip pool. */
+  readonly membership: NodeMembership | undefined;
   readonly replica: Replica;
   readonly disk: SnapshotReceivingDisk;
   readonly node: LocalNode;
@@ -154,6 +168,8 @@ export interface Observer {
   failedToStart(machine: SimMachine, error: Error): void;
   /** Called when the machine's disk is wiped. Returns a function to call if that disk is put back after another wipe. */
   wiped(machine: SimMachine): () => void;
+  /** Called when an image is made of the machine's disk. Returns a function to call when the image is put on a wiped one. */
+  imaged(machine: SimMachine): () => void;
   /** Called when a node stops because its data directory was replaced. */
   replaced(machine: SimMachine, directoryId: string | undefined): void;
   /** Whether the committed cluster version records data directories. */

@@ -78,6 +78,7 @@ export class ClusterObserver implements Observer {
     const view = new ProcessView(process.machine.id, this.diskOf(process.machine).copy());
     view.snapshotIndex = this.#snapshots.get(process.machine.id) ?? 0;
     view.acknowledgedAtStart = this.acknowledgedIndex;
+    view.committedAtStart = this.commits.index;
     this.#processes.set(process, view);
     return view;
   }
@@ -114,14 +115,19 @@ export class ClusterObserver implements Observer {
   }
 
   wiped(machine: SimMachine): () => void {
-    const synced = this.diskOf(machine);
-    const issued = this.#issued.get(machine.id) ?? synced;
-    this.commits.wiped(machine.id, synced);
+    const restore = this.imaged(machine);
+    this.commits.wiped(machine.id, this.diskOf(machine));
     this.elections.wiped(machine.id);
     this.#disks.set(machine.id, new LogView());
     this.#issued.delete(machine.id);
     this.#record('wiped', machine.id, [0, 0]);
     this.#hit('diskWiped');
+    return restore;
+  }
+
+  imaged(machine: SimMachine): () => void {
+    const synced = this.diskOf(machine).copy();
+    const issued = this.#issued.get(machine.id)?.copy() ?? synced;
     return () => {
       this.#disks.set(machine.id, synced.copy());
       this.#issued.set(machine.id, issued.copy());
@@ -342,15 +348,25 @@ export class ClusterObserver implements Observer {
     this.commits.committed({ node, term, commitIndex, configuration });
   }
 
-  #blanknessEnded(node: string, cause: string): void {
-    if (cause === 'its data directory is recorded') return;
+  #blanknessEnded({ raft }: RunningProcess, view: ProcessView, cause: string): void {
+    const { node } = view;
+    if (cause === 'its data directory is recorded') {
+      const { configurationIndex } = raft.configurationAt(raft.commitIndex);
+      check(
+        configurationIndex > view.committedAtStart,
+        'I24',
+        () =>
+          `${node} resumed voting based on entry ${configurationIndex}, which is older than its start`,
+      );
+      return;
+    }
     this.#hit(cause.startsWith('it is no voter') ? 'blankNodeWasOutsider' : 'blankVoterSawNews');
     const index = /^entry (\d+) was committed/.exec(cause)?.[1];
     if (index !== undefined) this.commits.committedWithout(node, Number(index));
   }
 
   #event(process: RunningProcess, view: ProcessView, event: RaftEvent): void {
-    if (event.type === 'blanknessEnded') this.#blanknessEnded(view.node, event.cause);
+    if (event.type === 'blanknessEnded') this.#blanknessEnded(process, view, event.cause);
     if (event.type === 'peerReplaced') this.#hit('directoryReplaced');
     if (event.type !== 'roleChanged') return;
     const { role, term } = event;

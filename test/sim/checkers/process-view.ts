@@ -20,6 +20,7 @@ export class ProcessView {
   snapshotIndex = 0;
   /** The highest index observed by any client when the process started. */
   acknowledgedAtStart = 0;
+  committedAtStart = 0;
   /** When the process last had leader contact or was the leader, by its own clock. */
   leaderContactMs = Number.NEGATIVE_INFINITY;
   #appliedIndex = 0;

@@ -218,6 +218,43 @@ export const faultClasses = {
       isPowerCut: rng.chance(0.5),
     }),
   },
+  reimage: {
+    everyMs: 5000,
+    draw: (rng) => ({
+      type: 'reimage',
+      victim: anyone(rng),
+      crashesLeader: rng.chance(0.5),
+      afterMs: rng.magnitude(10, 3000),
+    }),
+  },
+  missingVolume: {
+    everyMs: 15_000,
+    draw: (rng) => ({
+      type: 'missingVolume',
+      victim: anyone(rng),
+      forMs: rng.magnitude(500, 10_000),
+      downMs: rng.magnitude(100, 10_000),
+    }),
+  },
+  gossip: {
+    everyMs: 4000,
+    draw: (rng) => ({
+      type: 'gossip',
+      victim: leaderOrFollower(rng),
+      spread: rng.pick(['one', 'one', 'some', 'all']),
+      how: rng.pick(['frozen', 'frozen', 'alone', 'allFailed']),
+      forMs: rng.magnitude(500, 20_000),
+    }),
+  },
+  drain: {
+    everyMs: 5000,
+    draw: (rng) => ({
+      type: 'drain',
+      victim: leaderOrFollower(rng),
+      spread: rng.pick(['one', 'one', 'some', 'all']),
+      drained: rng.chance(0.75),
+    }),
+  },
 } as const satisfies Record<string, FaultClass>;
 
 export type FaultClassName = keyof typeof faultClasses;
@@ -256,6 +293,10 @@ const crashPoints: readonly CrashPoint[] = [
 const changes: readonly MembershipChange[] = [
   'addNonvoter',
   'addVoter',
+  'addByCommand',
+  'invite',
+  'invite',
+  'leave',
   'promote',
   'demote',
   'remove',

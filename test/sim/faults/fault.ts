@@ -120,6 +120,36 @@ export type Fault =
       readonly forMs: number;
       readonly isPowerCut: boolean;
     }
+  /**
+   * Like `wipeDisk`, but the new disk is an image of an earlier one that had not caught up. It is written to slowly, and
+   * with `crashesLeader`, the leader crashes after `afterMs`.
+   */
+  | {
+      readonly type: 'reimage';
+      readonly victim: Victim;
+      readonly crashesLeader: boolean;
+      readonly afterMs: number;
+    }
+  /** The node runs on a slow, empty disk for `forMs`. Unless it has caught up, it then gets its own disk back. */
+  | {
+      readonly type: 'missingVolume';
+      readonly victim: Victim;
+      readonly forMs: number;
+      readonly downMs: number;
+    }
+  | {
+      readonly type: 'gossip';
+      readonly victim: Victim;
+      readonly spread: Spread;
+      readonly how: GossipDistortion;
+      readonly forMs: number;
+    }
+  | {
+      readonly type: 'drain';
+      readonly victim: Victim;
+      readonly spread: Spread;
+      readonly drained: boolean;
+    }
   /** Like `wipeDisk`, but the node bootstraps a new cluster before the old one reaches it. */
   | { readonly type: 'foundAgain'; readonly victim: Victim; readonly forMs: number }
   /** A second node with the same name runs on a copy of the victim's disk, at another address. */
@@ -168,9 +198,15 @@ export interface Corruption {
   readonly place: number;
 }
 
+/** A node's view of the gossip pool stops changing, shows no other member, or shows all others as failed. */
+export type GossipDistortion = 'frozen' | 'alone' | 'allFailed';
+
 export type MembershipChange =
   | 'addNonvoter'
   | 'addVoter'
+  | 'addByCommand'
+  | 'invite'
+  | 'leave'
   | 'promote'
   | 'demote'
   | 'remove'

@@ -70,6 +70,12 @@ export function injectMachineFault(fault: MachineFault, context: MachineFaultCon
     case 'foundAgain':
       if (context.operator.mayLoseData(machine)) context.outsiders.foundAgain(machine, fault.forMs);
       break;
+    case 'gossip':
+      world.gossip.distort(machine, fault.how, fault.forMs);
+      break;
+    case 'drain':
+      drain(machine, fault.drained);
+      break;
     default:
       injectDiskFault(fault, context);
   }
@@ -78,7 +84,15 @@ export function injectMachineFault(fault: MachineFault, context: MachineFaultCon
 type DiskFault = Extract<
   MachineFault,
   {
-    readonly type: 'slowDisk' | 'stalledDisk' | 'diskError' | 'rot' | 'loseDisk' | 'wipeDisk';
+    readonly type:
+      | 'slowDisk'
+      | 'stalledDisk'
+      | 'diskError'
+      | 'rot'
+      | 'loseDisk'
+      | 'wipeDisk'
+      | 'reimage'
+      | 'missingVolume';
   }
 >;
 
@@ -105,7 +119,37 @@ function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
       break;
     case 'wipeDisk':
       if (context.operator.mayLoseData(machine)) machine.wipe();
+      break;
+    case 'reimage':
+      reimage(fault, context);
+      break;
+    case 'missingVolume':
+      if (!context.operator.mayLoseData(machine)) break;
+      machine.startWithoutVolume(fault.forMs, fault.downMs);
+      faults.stalledUntil = now + fault.forMs;
   }
+}
+
+export function drain({ process }: Machine, drained: boolean): void {
+  if (process === undefined || process.isPaused) return;
+  const work = () => process.membership.administration.drain(drained);
+  process.call(work, () => {});
+}
+
+function reimage(fault: Fault & { type: 'reimage' }, context: MachineFaultContext): void {
+  const { machine, operator, world, watch } = context;
+  const { scheduler } = world;
+  if (!operator.mayLoseData(machine) || !machine.reimage()) return;
+  Object.assign(machine.faults, {
+    slowMs: fault.afterMs / 10,
+    slowUntil: scheduler.now + fault.afterMs,
+  });
+  scheduler.after(fault.afterMs, () => {
+    if (context.isOver()) return;
+    // A restart in the middle of catching up also leaves an image with a partial log.
+    const victim = fault.crashesLeader ? watch.leaderOf()?.machine : machine;
+    world.machines.find((one) => one === victim)?.crash(fault.afterMs);
+  });
 }
 
 /**

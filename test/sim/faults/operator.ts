@@ -1,8 +1,13 @@
-import { batchableMoves } from '../../../src/node/membership/reconcile-steps.ts';
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
-import type { ServerChange } from '../../../src/node/raft/membership/membership.ts';
+import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
+import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
+import type { Intentions } from '../checkers/membership.ts';
+import { directoryIdOf } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';
+import type { NodeMembership } from '../machine/node-membership.ts';
+import type { MarkName } from '../marks.ts';
 import type { Rng } from '../rng.ts';
 import type { RunningProcess, World } from '../world.ts';
 import type { MembershipChange } from './fault.ts';
@@ -10,22 +15,28 @@ import type { MembershipChange } from './fault.ts';
 const limits = {
   pollMsMin: 50,
   pollMsMax: 400,
-  /** A change is abandoned if it is not accepted within this time. */
-  changeTimeoutMs: 30_000,
+  /** The operator gives up on a command after this time. */
+  commandTimeoutMs: 30_000,
   machinesMax: 24,
   /** The average time that a removed server continues to run. */
   shutdownDelayMs: 4000,
-  /** Probability, on each poll, of re-adding a wiped voter. Most are re-added within a few seconds. */
-  readdChance: 0.05,
-  votersMax: 7,
+  serversMax: 7,
 } as const;
 
-/** A configuration change and its preconditions. */
-interface Step {
-  readonly change: ServerChange;
-  /** A non-voter is promoted only when it has nearly caught up. */
-  readonly waitsForCatchUp: boolean;
+/** A command that the operator repeats on the current leader until it succeeds. */
+interface Command {
+  readonly id: string;
+  /** The operator waits while this is false. */
+  isSafe?(configuration: Configuration): boolean;
+  run(membership: NodeMembership): Promise<unknown>;
+  /** Called once, when the command has succeeded or the operator has given up. */
+  ended?(hasSucceeded: boolean): void;
+}
+
+interface Task extends Command {
   readonly deadlineMs: number;
+  /** The leader that has not responded yet. */
+  sentTo?: RunningProcess | undefined;
 }
 
 export interface OperatorOptions {
@@ -33,17 +44,20 @@ export interface OperatorOptions {
   readonly watch: ClusterObserver;
   readonly rng: Rng;
   readonly machines: readonly Machine[];
-  newMachine(): Machine;
+  /** Sets up a machine that joins through gossip once it is started. */
+  newMachine(nonVoter: boolean): Machine;
 }
 
 /**
- * Simulates an operator or controller that changes membership by sending requests to the current leader, with retries.
- * Always keeps a quorum of voters intact, as real operators must.
+ * Does what a person does: starts and stops machines, and runs `mokv member` commands. Everything else is up to the
+ * nodes. Always keeps a quorum of voters intact, as real operators must.
  */
-export class Operator {
+export class Operator implements Intentions {
+  readonly invited = new Set<string>();
+  readonly overruled = new Set<string>();
+  readonly formerMembers = new Set<string>();
   readonly #options: OperatorOptions;
-  /** Tasks run independently. The steps of one task run one after the other. */
-  #tasks: Step[][] = [];
+  readonly #tasks = new Set<Task>();
   readonly #replacing = new Set<string>();
   readonly #knownMembers = new Set<string>();
   readonly #switchOffAt = new Map<string, number>();
@@ -58,46 +72,34 @@ export class Operator {
     this.#isStopped = true;
   }
 
-  /** Adds a server that was not in a new cluster's bootstrap configuration. */
-  admit({ id, address }: Machine, suffrage: Server['suffrage']): void {
-    const steps = this.#stepsToAdd(id, address);
-    this.#tasks.push(suffrage === 'voter' ? steps : steps.slice(0, 1));
-  }
-
   get isIdle(): boolean {
-    return this.#tasks.length === 0;
+    return this.#tasks.size === 0;
   }
 
   change(change: MembershipChange, place: number): void {
-    const servers = this.#configuration().servers;
-    const voters = servers.filter(({ suffrage }) => suffrage === 'voter');
-    const nonvoters = servers.filter(({ suffrage }) => suffrage === 'nonvoter');
-    const leader = this.#options.watch.leaderOf()?.machine;
-    switch (change) {
-      case 'addNonvoter':
-      case 'addVoter':
-        this.#add(change);
-        break;
-      case 'promote':
-        this.#onServer(nonvoters, place, (id, address) => ({ type: 'addVoter', id, address }));
-        break;
-      case 'demote':
-        this.#onServer(voters, place, (id) => ({ type: 'demoteVoter', id }));
-        break;
-      case 'remove':
-        this.#onServer(servers, place, (id) => ({ type: 'removeServer', id }));
-        break;
-      case 'removeLeader':
-        if (leader !== undefined) this.#ask({ type: 'removeServer', id: leader.id });
-        break;
-      case 'demoteLeader':
-        if (leader !== undefined) this.#ask({ type: 'demoteVoter', id: leader.id });
-        break;
-      case 'replace': {
-        const server = voters[Math.floor(place * voters.length)];
-        if (server !== undefined) this.#replace(server);
-      }
-    }
+    const { servers } = this.#configuration();
+    const voters = votersOf({ servers });
+    const leader = this.#options.watch.leaderOf()?.machine.id;
+    const onOne = (some: readonly Server[], work: (id: string) => void): void => {
+      const server = some[Math.floor(place * some.length)];
+      if (server !== undefined) work(server.id);
+    };
+    const nonvoters = servers.filter((server) => !voters.includes(server));
+    const leaders = servers.filter(({ id }) => id === leader);
+    const actions: Record<MembershipChange, () => void> = {
+      addNonvoter: () => this.#newMachine(true)?.start(),
+      addVoter: () => this.#newMachine(false)?.start(),
+      addByCommand: () => this.#addByCommand(),
+      invite: () => this.#invite(),
+      promote: () => onOne(nonvoters, (id) => this.#promote(id)),
+      demote: () => onOne(voters, (id) => this.#demote(id, 'demotedVoter')),
+      demoteLeader: () => onOne(leaders, (id) => this.#demote(id, 'leaderDemotedItself')),
+      remove: () => onOne(servers, (id) => this.#remove(id)),
+      removeLeader: () => onOne(leaders, (id) => this.#remove(id)),
+      leave: () => onOne(servers, (id) => this.#leave(id)),
+      replace: () => onOne(voters, (id) => this.#replace(id)),
+    };
+    actions[change]();
   }
 
   /** Whether a quorum survives this machine losing its data, in every configuration that could take effect. */
@@ -108,24 +110,24 @@ export class Operator {
       .map(({ configuration }) => configuration);
     // A leader uses a configuration as soon as it has appended it, before it is on any disk.
     const inMemory = machines.map(({ process }) => process?.replica.status().configuration);
-    const known = [...onDisk, ...inMemory].filter((one) => one !== undefined);
+    const known = [...onDisk, ...inMemory].filter((one) => one !== undefined && one.servers.length);
     return [...known, this.#configuration()].every((configuration) => {
-      const voters = configuration.servers.filter(({ suffrage }) => suffrage === 'voter');
-      const lost = voters.filter(({ id }) => id === machine.id || this.#isLost(id)).length;
-      return (voters.length - lost) * 2 > voters.length;
+      const voters = votersOf(configuration).map(({ id }) => id);
+      // The leader may promote the machine, or carry out a command, before it has noticed the loss.
+      const promoted = [...new Set([...voters, machine.id])];
+      const leaving = [...this.#tasks].map(({ id }) => voters.filter((voter) => voter !== id));
+      return [voters, promoted, ...leaving].every((ids) =>
+        this.#keepsQuorum(ids, configuration, machine.id),
+      );
     });
   }
 
   #poll(): void {
-    this.#replaceCorrupted();
-    this.#readdBlank();
-    this.#followMoves();
+    const { servers } = this.#configuration();
+    for (const { id } of servers)
+      if (this.#machine(id).condition === 'corrupted') this.#replace(id);
     this.#switchOffRemoved();
-    for (const task of this.#tasks) {
-      const step = task[0];
-      if (step !== undefined && this.#try(step)) task.shift();
-    }
-    this.#tasks = this.#tasks.filter((task) => task.length > 0);
+    for (const task of this.#tasks) this.#try(task);
   }
 
   #pollLater(): void {
@@ -137,62 +139,13 @@ export class Operator {
     });
   }
 
-  #replaceCorrupted(): void {
-    for (const server of this.#configuration().servers) {
-      if (this.#isCorrupted(server.id) && !this.#replacing.has(server.id)) this.#replace(server);
-    }
-  }
-
-  /**
-   * Mimics how the leader handles a wiped voter that rejoins through gossip: demotes it (or, as in 0.3.0 and earlier,
-   * removes it and re-adds it as a non-voter), then promotes it.
-   */
-  #readdBlank(): void {
-    const { machines, world, rng } = this.#options;
-    for (const { id, address, suffrage } of this.#configuration().servers) {
-      const machine = machines.find((one) => one.id === id);
-      if (suffrage !== 'voter' || machine?.isUp !== true || !machine.isBlank) continue;
-      if (this.#isBusyWith(id) || !rng.chance(limits.readdChance)) continue;
-      const type = rng.chance(0.5) ? 'demoteVoter' : 'removeServer';
-      const first = stepTo({ type, id }, world.scheduler.now + limits.changeTimeoutMs);
-      this.#tasks.push([first, ...this.#stepsToAdd(id, address)]);
-      world.marks.hit('wipedServerReadded');
-    }
-  }
-
-  /** Updates the addresses of relocated members, as the leader does from gossip. */
-  #followMoves(): void {
-    const { machines, world } = this.#options;
-    const leader = this.#leader();
-    if (leader === undefined) return;
-    const { configuration } = leader.replica.status();
-    const moves = new Map<string, string>();
-    for (const { id, address } of configuration.servers) {
-      const machine = machines.find((one) => one.id === id);
-      const isSeen =
-        machine === leader.machine ||
-        world.knownAddresses.lastSeen(leader.machine.number, id) === machine?.address;
-      if (machine?.isUp && isSeen && machine.address !== address) moves.set(id, machine.address);
-    }
-    const addresses = batchableMoves(moves, configuration);
-    if (addresses.size === 0) return;
-    leader.run(() => {
-      const answer = leader.replica.changeConfiguration({ type: 'moveServers', addresses });
-      if (answer.type === 'proposed') world.marks.hit('serverMoveNoted');
-    });
-  }
-
-  #isBusyWith(id: string): boolean {
-    const hasTask = this.#tasks.some((task) => task.some(({ change }) => change.id === id));
-    return hasTask || this.#replacing.has(id);
-  }
-
   /** A removed server continues to run for a while, until the operator switches it off. */
   #switchOffRemoved(): void {
     const members = new Set(this.#configuration().servers.map(({ id }) => id));
     for (const machine of this.#options.machines) {
       const { id, condition } = machine;
       if (members.has(id)) this.#knownMembers.add(id);
+      else if (this.#knownMembers.has(id)) this.formerMembers.add(id);
       if (members.has(id) || this.#isProposed(id)) {
         this.#switchOffAt.delete(id);
         // Restart the server if its removal was lost in a leader change or it is being re-added. A sole voter may need
@@ -218,141 +171,138 @@ export class Operator {
     return machines
       .flatMap((machine) => watch.configurationsOf(machine))
       .filter(({ index }) => index > watch.committedLog.lastIndex)
-      .some(({ configuration }) => configuration.servers.some((server) => server.id === id));
+      .some(({ configuration }) => serverOf(configuration, id) !== undefined);
   }
 
-  #replace(server: Server): void {
-    this.#replacing.add(server.id);
-    const task: Step[] = [];
-    if (server.suffrage === 'voter' && this.#options.machines.length < limits.machinesMax) {
-      const { id, address } = this.#options.newMachine();
-      task.push(...this.#stepsToAdd(id, address));
-    }
-    task.push(stepTo({ type: 'removeServer', id: server.id }, Number.POSITIVE_INFINITY));
-    this.#tasks.push(task);
-  }
-
-  #stepsToAdd(id: string, address: string): Step[] {
-    const deadlineMs = this.#options.world.scheduler.now + limits.changeTimeoutMs;
-    const addition = stepTo({ type: 'addNonvoter', id, address }, deadlineMs);
-    const promotion = stepTo({ type: 'addVoter', id, address }, deadlineMs);
-    return [addition, { ...promotion, waitsForCatchUp: true }];
-  }
-
-  #add(type: 'addNonvoter' | 'addVoter'): void {
+  #newMachine(nonVoter: boolean): Machine | undefined {
     const { machines, newMachine } = this.#options;
-    if (machines.length >= limits.machinesMax) return;
-    if (this.#configuration().servers.length >= limits.votersMax) return;
-    const { id, address } = newMachine();
-    // Add in two steps if there is only one voter, which would otherwise depend on the new voter immediately.
-    const isTwoStep = type === 'addVoter' && this.#voters().length < 2;
-    if (isTwoStep) this.#tasks.push(this.#stepsToAdd(id, address));
-    else this.#ask({ type, id, address });
+    const isFull = this.#configuration().servers.length >= limits.serversMax;
+    return isFull || machines.length >= limits.machinesMax ? undefined : newMachine(nonVoter);
   }
 
-  #onServer(
-    servers: readonly Server[],
-    place: number,
-    change: (id: string, address: string) => ServerChange,
-  ): void {
-    const server = servers[Math.floor(place * servers.length)];
-    if (server !== undefined) this.#ask(change(server.id, server.address));
+  #addByCommand(): void {
+    const machine = this.#newMachine(false);
+    if (machine === undefined) return;
+    const { id } = machine;
+    machine.start();
+    const run = ({ changes }: NodeMembership) =>
+      changes.add({ id, address: machine.address, nonVoter: false });
+    this.#ask({ id, run }, 'addedByCommand');
   }
 
-  #ask(change: ServerChange): void {
-    const deadlineMs = this.#options.world.scheduler.now + limits.changeTimeoutMs;
-    this.#tasks.push([stepTo(change, deadlineMs)]);
+  #invite(): void {
+    const { watch, world } = this.#options;
+    const { committedLog } = watch;
+    const version = committedLog.versionAt(committedLog.lastIndex);
+    if (version < clusterVersions.trust || world.profile.singleCommands) return;
+    const machine = this.#newMachine(false);
+    if (machine === undefined) return;
+    const { id } = machine;
+    this.invited.add(id);
+    machine.retire();
+    const run = (membership: NodeMembership) => membership.commitTrust({ pendingVoters: [id] });
+    this.#ask({ id, run, ended: (isListed) => isListed && machine.start() }, 'nodeInvited');
   }
 
-  /** Returns whether the step is finished. */
-  #try({ change, waitsForCatchUp, deadlineMs }: Step): boolean {
-    const { world } = this.#options;
-    if (world.scheduler.now > deadlineMs || this.#isCommitted(change)) return true;
-    const process = this.#leader();
-    if (process === undefined) return false;
-    const status = process.replica.status();
-    if (!this.#keepsQuorum(change, status.configuration)) return false;
-    if (waitsForCatchUp) {
-      const peer = status.peers.find(({ id }) => id === change.id);
-      if (peer?.acceptsHeartbeats !== true) return false;
-      if (peer.matchIndex + 10 < status.commitIndex) return false;
-    }
-    let isAccepted = false;
-    process.run(() => {
-      const answer = process.replica.changeConfiguration(change);
-      isAccepted = answer.type === 'proposed';
-      if (isAccepted) this.#note(change, process);
-    });
-    return false;
+  #promote(id: string): void {
+    this.overruled.add(id);
+    this.#ask({ id, run: ({ changes }) => changes.promote(id) }, 'nonvoterPromoted');
   }
 
-  #note(change: ServerChange, { machine }: RunningProcess): void {
-    const { marks } = this.#options.world;
-    if (change.type === 'removeServer' && change.id === machine.id)
-      marks.hit('leaderRemovedItself');
-    if (change.type === 'demoteVoter' && change.id === machine.id) marks.hit('leaderDemotedItself');
-    if (change.type === 'demoteVoter') marks.hit('demotedVoter');
-    if (change.type === 'addNonvoter') marks.hit('nonvoterAdded');
-    if (change.type === 'removeServer' && this.#isCorrupted(change.id))
-      marks.hit('corruptedServerReplaced');
-    if (change.type === 'removeServer') marks.hit('nodeRemoved');
-    const before = this.#configuration().servers.find(({ id }) => id === change.id);
-    if (change.type === 'addVoter' && before?.suffrage === 'nonvoter')
-      marks.hit('nonvoterPromoted');
+  #demote(id: string, mark: MarkName): void {
+    this.overruled.add(id);
+    const isSafe = (configuration: Configuration) => this.#canSpare(id, configuration);
+    this.#ask({ id, isSafe, run: ({ changes }) => changes.demote(id) }, mark);
   }
 
-  #keepsQuorum(change: ServerChange, { servers }: Configuration): boolean {
-    const voters = new Set(
-      servers.filter(({ suffrage }) => suffrage === 'voter').map(({ id }) => id),
+  #remove(id: string, mark: MarkName = 'nodeRemoved'): void {
+    this.overruled.add(id);
+    const isSafe = (configuration: Configuration) => this.#canSpare(id, configuration);
+    this.#ask({ id, isSafe, run: ({ changes }) => changes.remove(id, true) }, mark);
+  }
+
+  #leave(id: string): void {
+    const machine = this.#machine(id);
+    if (machine.process === this.#options.watch.leaderOf() || !this.mayLoseData(machine)) return;
+    this.overruled.add(id);
+    machine.process?.membership?.pool.leave();
+  }
+
+  /** Starts a new machine and removes the old one, in whichever order the cluster gets to them. */
+  #replace(id: string): void {
+    const isCorrupted = this.#machine(id).condition === 'corrupted';
+    if ([...this.#tasks].some((task) => task.id === id)) return;
+    if (!this.#replacing.has(id)) this.#newMachine(this.#machine(id).setup.nonVoter)?.start();
+    this.#replacing.add(id);
+    this.#remove(id, isCorrupted ? 'corruptedServerReplaced' : 'nodeRemoved');
+  }
+
+  #ask(command: Command, mark: MarkName): void {
+    const { scheduler, marks } = this.#options.world;
+    const ended = (hasSucceeded: boolean): void => {
+      if (hasSucceeded) marks.hit(mark);
+      command.ended?.(hasSucceeded);
+    };
+    this.#tasks.add({ ...command, ended, deadlineMs: scheduler.now + limits.commandTimeoutMs });
+  }
+
+  #try(task: Task): void {
+    const { world, watch } = this.#options;
+    const end = (hasSucceeded: boolean): void => {
+      if (this.#tasks.delete(task)) task.ended?.(hasSucceeded);
+    };
+    if (world.scheduler.now > task.deadlineMs) return end(false);
+    const leader = watch.leaderOf();
+    const membership = leader?.membership;
+    if (membership === undefined || leader.isPaused || task.sentTo === leader) return;
+    if (task.isSafe?.(leader.raft.configuration) === false) return;
+    task.sentTo = leader;
+    leader.call(
+      () => task.run(membership),
+      (error) => {
+        if (task.sentTo === leader) task.sentTo = undefined;
+        const isFinal = error?.code === 'NOT_FOUND' || error?.code === 'INVALID_ARGUMENT';
+        if (error === undefined || isFinal) end(!isFinal);
+      },
     );
-    if (change.type === 'removeServer' || change.type === 'demoteVoter') voters.delete(change.id);
-    if (change.type === 'addVoter') voters.add(change.id);
-    const healthy = [...voters].filter((id) => !this.#isLost(id)).length;
-    return healthy * 2 > voters.size;
   }
 
-  #isCommitted(change: ServerChange): boolean {
-    const server = this.#configuration().servers.find(({ id }) => id === change.id);
-    switch (change.type) {
-      case 'addNonvoter':
-        return server !== undefined;
-      case 'addVoter':
-        return server?.suffrage === 'voter';
-      case 'demoteVoter':
-        return server?.suffrage !== 'voter';
-      case 'removeServer':
-        return server === undefined;
-    }
+  #canSpare(id: string, configuration: Configuration): boolean {
+    const others = votersOf(configuration).filter((voter) => voter.id !== id);
+    const ids = others.map((voter) => voter.id);
+    return ids.length === 0 || this.#keepsQuorum(ids, configuration);
   }
 
-  /** Whether the machine cannot vote because its disk is corrupted, wiped or outdated. */
-  #isLost(id: string): boolean {
-    const machine = this.#options.machines.find((one) => one.id === id);
+  #keepsQuorum(voters: readonly string[], configuration: Configuration, losing?: string): boolean {
+    const intact = voters.filter((id) => id !== losing && !this.#isLost(id, configuration));
+    return intact.length * 2 > voters.length;
+  }
+
+  /** Whether the machine cannot vote because its disk is corrupted, wiped or outdated, or is about to be removed. */
+  #isLost(id: string, configuration: Configuration): boolean {
+    const { condition, isBlank, isOnEarlierDisk, root, process } = this.#machine(id);
     return (
-      machine !== undefined &&
-      (machine.condition === 'corrupted' || machine.isBlank || machine.isOnEarlierDisk)
+      condition === 'corrupted' ||
+      isBlank ||
+      isOnEarlierDisk ||
+      recordsOtherDirectory(configuration, id, directoryIdOf(root)) ||
+      process?.membership?.pool.own.status === 'left' ||
+      this.#isFounding(id)
     );
   }
 
-  #isCorrupted(id: string): boolean {
-    return this.#options.machines.some((one) => one.id === id && one.condition === 'corrupted');
+  /** A founder that has never heard from a leader would found a second cluster together with a wiped one. */
+  #isFounding(id: string): boolean {
+    const machine = this.#machine(id);
+    return machine.setup.founders.length > 0 && this.#options.watch.diskOf(machine).lastIndex <= 2;
   }
 
-  #voters(): readonly Server[] {
-    return this.#configuration().servers.filter(({ suffrage }) => suffrage === 'voter');
+  #machine(id: string): Machine {
+    return this.#options.machines.find((one) => one.id === id);
   }
 
   /** Returns the last committed configuration. */
   #configuration(): Configuration {
     return this.#options.watch.committedLog.latestConfiguration ?? { servers: [] };
   }
-
-  #leader(): RunningProcess | undefined {
-    const leader = this.#options.watch.leaderOf();
-    return leader?.isPaused === false ? leader : undefined;
-  }
-}
-
-function stepTo(change: ServerChange, deadlineMs: number): Step {
-  return { change, waitsForCatchUp: false, deadlineMs };
 }

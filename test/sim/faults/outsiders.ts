@@ -221,6 +221,10 @@ class OutsiderObserver implements Observer {
     return () => {};
   }
 
+  imaged(): () => void {
+    return () => {};
+  }
+
   replaced(): void {}
   died(): void {}
   crashedAt(): void {}

@@ -1,3 +1,4 @@
+import { Admission } from '../../../src/node/membership/admission.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import { loadStore } from '../../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../../src/node/storage/open-storage.ts';
@@ -5,9 +6,10 @@ import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { CrashPoint } from '../faults/fault.ts';
 import { Directory } from '../system/files.ts';
-import type { Condition, DiskFaults, RunningProcess, SimMachine, World } from '../world.ts';
+import type { Condition, DiskFaults, RunningProcess, Setup, SimMachine, World } from '../world.ts';
 import { Clock } from './clock.ts';
 import { dataDir, directoryIdOf, formatOf, partOf } from './data-directory.ts';
+import { silentLog } from './node-membership.ts';
 import { ProcessSystem } from './process-system.ts';
 import { SimProcess } from './sim-process.ts';
 
@@ -45,6 +47,7 @@ export class Machine implements SimMachine {
     failure: undefined,
   };
   root: Directory;
+  setup: Setup = { bootstrap: false, founders: [], nonVoter: false };
   #address: string;
   #process: SimProcess | undefined;
   /** The simulated OS of the running or starting process. */
@@ -55,6 +58,8 @@ export class Machine implements SimMachine {
   readonly #shelf: ShelvedDisk[] = [];
   /** The machine's real disk, while it runs on an earlier one. */
   #realDisk: ShelvedDisk | undefined;
+  /** A copy of the disk from the latest start at which the node had not caught up. */
+  #image: ShelvedDisk | undefined;
   #armed: { readonly point: CrashPoint; readonly downMs: number } | undefined;
   #late = { untilMs: 0, byMs: 0 };
   /** Incremented to cancel pending starts, so that only the latest one runs. */
@@ -127,14 +132,32 @@ export class Machine implements SimMachine {
       const hasId = this.#clusterVersion >= clusterVersions.directories;
       const directoryId = hasId ? await storage.directoryId() : undefined;
       await storage.watchFiles();
+      const admission = await Admission.open(this.#admissionOptions(), durable);
+      const { watch } = this.#world;
       this.#condition = 'up';
-      this.#world.watch.started(this, { durable, store });
+      watch.started(this, { durable, store });
+      if (this.isBlank && !this.isCorrupted)
+        this.#image = { root: this.root.copy(), isCorrupted: false, restore: watch.imaged(this) };
       this.#process = new SimProcess(
         this,
-        { system, storage, directoryId, durable, store },
+        { system, storage, directoryId, durable, store, admission },
         this.#world,
       );
     });
+  }
+
+  #admissionOptions() {
+    const members = () => this.#process?.membership?.pool.members() ?? [];
+    const memory = { bytes: 2 ** 40, heapBytes: 2 ** 40 };
+    return {
+      config: { dataDir, nodeName: this.id, memory, startJoinAddresses: ['seed'] },
+      gossip: {
+        get knownMembers() {
+          return members();
+        },
+      },
+      log: silentLog,
+    };
   }
 
   /** Opens the stopped node's storage, runs `work` and closes it again, as `mokv data` does. */
@@ -211,15 +234,42 @@ export class Machine implements SimMachine {
     if (this.vacate()) this.startEmpty();
   }
 
-  /** Wipes the disk and stays down while another node runs in its place. Returns whether the node was running. */
-  vacate(): boolean {
-    if (!this.#stopProcess()) return false;
+  /** Restarts the node on a copy of its image. Returns whether it has one, and was running. */
+  reimage(): boolean {
+    const image = this.#image;
+    if (image === undefined || !this.vacate()) return false;
+    this.root = image.root.copy();
+    image.restore();
+    this.#world.marks.hit('machineReimaged');
+    this.startEmpty();
+    return true;
+  }
+
+  /** Restarts the node with an empty disk, and after `forMs` with its own, unless the empty one has caught up by then. */
+  startWithoutVolume(forMs: number, downMs: number): void {
+    const volume = this.isOnEarlierDisk ? undefined : this.vacate();
+    if (volume === undefined) return;
+    const { scheduler, marks } = this.#world;
+    const empty = this.root;
+    this.startEmpty();
+    scheduler.after(forMs, () => {
+      if (this.root !== empty || !this.isBlank || !this.isUp) return;
+      this.#swapDisk(volume, downMs);
+      marks.hit('volumeReturned');
+    });
+  }
+
+  /** Wipes the disk and stays down while another node runs in its place. Returns the disk if the node was running. */
+  vacate(): ShelvedDisk | undefined {
+    if (!this.#stopProcess()) return undefined;
+    // A node that bootstraps again is a fault of its own.
+    this.setup = { ...this.setup, bootstrap: false };
     this.#condition = 'displaced';
     this.#cancelStart();
     const disk = this.#takeDisk();
     if (this.#world.watch.recordsDirectories) this.#shelf.push(disk);
     this.#realDisk = undefined;
-    return true;
+    return disk;
   }
 
   /** Restarts the node on the disk that it had before its last wipe, for at most `forMs`. */
@@ -232,7 +282,7 @@ export class Machine implements SimMachine {
     this.#world.scheduler.after(forMs, () => this.#realDisk === real && this.#bootRealDisk());
   }
 
-  /** The node stops, and the operator starts it on the directory that replaced this one. */
+  /** The node stops, and the operator starts it on the directory that replaced this one, or else empty. */
   replaced(process: RunningProcess, by: string): void {
     const { watch, scheduler } = this.#world;
     watch.replaced(this, directoryIdOf(this.root));
@@ -240,7 +290,7 @@ export class Machine implements SimMachine {
       if (process !== this.#process) return;
       const replacement = this.#shelf.find(({ root }) => directoryIdOf(root) === by);
       this.#realDisk = undefined;
-      if (replacement === undefined) this.retire();
+      if (replacement === undefined) this.wipe();
       else this.#swapDisk(replacement);
     });
   }
@@ -252,15 +302,15 @@ export class Machine implements SimMachine {
   }
 
   /** Restarts the node on a shelved disk, and returns the disk that takes its place on the shelf. */
-  #swapDisk(disk: ShelvedDisk): ShelvedDisk {
+  #swapDisk(disk: ShelvedDisk, downMs = 0): ShelvedDisk {
     this.#stopProcess();
     const removed = this.#takeDisk();
-    this.#shelf[this.#shelf.indexOf(disk)] = removed;
+    if (this.#shelf.includes(disk)) this.#shelf[this.#shelf.indexOf(disk)] = removed;
     this.root = disk.root;
     this.isCorrupted = disk.isCorrupted;
     disk.restore();
     this.#condition = 'down';
-    this.startAfter(limits.startMs);
+    this.startAfter(downMs + limits.startMs);
     return removed;
   }
 

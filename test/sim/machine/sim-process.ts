@@ -1,4 +1,5 @@
 import type { KeyRange } from '../../../src/node/kv/key-range.ts';
+import type { Admission } from '../../../src/node/membership/admission.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
 import {
@@ -7,10 +8,10 @@ import {
   type RaftRequest,
   type RaftResponse,
 } from '../../../src/node/raft/messages.ts';
-import type { Output } from '../../../src/node/raft/output.ts';
+import type { Output, Proposed } from '../../../src/node/raft/output.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
-import { Replica } from '../../../src/node/replica/replica.ts';
+import { Replica, type ReplicaOptions } from '../../../src/node/replica/replica.ts';
 import { snapshotLimitsOf } from '../../../src/node/replica/snapshots.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
@@ -26,6 +27,7 @@ import { fixedQuota } from '../../support/server/quota.ts';
 import { noSpools } from '../../support/server/spools.ts';
 import { check } from '../checkers/violation.ts';
 import type { RecoveredState, RunningProcess, SimMachine, World } from '../world.ts';
+import { NodeMembership } from './node-membership.ts';
 import { ProcessDisk } from './process-disk.ts';
 import type { ProcessSystem } from './process-system.ts';
 
@@ -33,16 +35,19 @@ export interface Opened extends RecoveredState {
   readonly system: ProcessSystem;
   readonly storage: Storage;
   readonly directoryId: string | undefined;
+  readonly admission: Admission;
 }
 
 /**
- * One node process, from start to crash. Runs the production replica loop, Raft core, store, storage, read path and
- * watch engine on simulated ports. Callbacks that arrive after the crash are ignored.
+ * One node process, from start to crash. Runs the production replica loop, Raft core, store, storage, read path,
+ * watch engine and membership code on simulated ports. Callbacks that arrive after the crash are ignored.
  */
 export class SimProcess implements RunningProcess {
   readonly machine: SimMachine;
   readonly clusterVersion: number;
+  readonly hasDirectoryId: boolean;
   readonly raft: ObservedRaft;
+  readonly membership: NodeMembership | undefined;
   readonly replica: Replica;
   readonly disk: ProcessDisk;
   readonly node: LocalNode;
@@ -65,6 +70,7 @@ export class SimProcess implements RunningProcess {
   constructor(machine: SimMachine, opened: Opened, world: World) {
     this.machine = machine;
     this.clusterVersion = machine.clusterVersion;
+    this.hasDirectoryId = opened.directoryId !== undefined;
     this.#system = opened.system;
     this.#system.process = this;
     this.#world = world;
@@ -74,6 +80,7 @@ export class SimProcess implements RunningProcess {
       id: machine.id,
       address: machine.address,
       directoryId: opened.directoryId,
+      isAdmitted: () => !opened.admission.isPending,
       settings: profile.settings,
       random: seededRandom(Math.floor(rng.process.random() * 2 ** 32)),
       clusterVersion: this.clusterVersion,
@@ -82,7 +89,7 @@ export class SimProcess implements RunningProcess {
     });
     const pinned = profile.pinnedBytesMax;
     const memory = poolWithLimits({ pinned }, { log: profile.settings.logBytesMax, pinned });
-    this.replica = new Replica({
+    this.replica = new AwaitedReplica(world, {
       id: machine.id,
       raft: this.raft,
       store: opened.store,
@@ -117,6 +124,8 @@ export class SimProcess implements RunningProcess {
       () => this.hasCaughtUp,
       (ms) => this.#delay(ms),
     );
+    if (world.machines.includes(machine))
+      this.membership = new NodeMembership(this, this.#readiness, opened.admission, world);
     this.#scheduleTick();
     this.#probeOldAddress();
   }
@@ -272,6 +281,31 @@ export class SimProcess implements RunningProcess {
     memory.used.clients = this.machine.clock.now() % 10_000 < 7000 ? memory.bytes : 0;
     this.replica.tick();
     this.#scheduleTick();
+  }
+}
+
+/** Tells the scheduler when a callback settles a promise of the membership code. */
+class AwaitedReplica extends Replica {
+  readonly #world: World;
+
+  constructor(world: World, options: ReplicaOptions) {
+    super(options);
+    this.#world = world;
+  }
+
+  override awaitApplied(proposed: Proposed, done: Done<void>): void {
+    super.awaitApplied(proposed, this.#settling(done));
+  }
+
+  override readBarrier(done: Done<void>): void {
+    super.readBarrier(this.#settling(done));
+  }
+
+  #settling(done: Done<void>): Done<void> {
+    return (...result) => {
+      this.#world.scheduler.expectMicrotasks();
+      done(...result);
+    };
   }
 }
 

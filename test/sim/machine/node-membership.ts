@@ -1,0 +1,132 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { TrustChange } from '../../../src/node/kv/trust.ts';
+import type { Admission } from '../../../src/node/membership/admission.ts';
+import {
+  foundersTag,
+  isBootstrapPending,
+  startBootstrap,
+} from '../../../src/node/membership/bootstrap.ts';
+import { MemberChanges } from '../../../src/node/membership/member-changes.ts';
+import { buildGossipTags, MembershipReconciler } from '../../../src/node/membership/reconciler.ts';
+import type { Readiness } from '../../../src/node/observability/readiness.ts';
+import type { ProbedPeer } from '../../../src/node/replica/transport/probe-peer.ts';
+import { Interval } from '../../../src/node/runtime/interval.ts';
+import { Administration } from '../../../src/node/start/administration.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
+import { parseHostPort } from '../../../src/shared/net/host-port.ts';
+import type { MarkName } from '../marks.ts';
+import type { Pool } from '../network/gossip.ts';
+import type { RunningProcess, World } from '../world.ts';
+import { directoryIdOf } from './data-directory.ts';
+
+const limits = { admissionPollMs: 250 } as const;
+
+export const silentLog = { debug() {}, info() {}, warn() {}, error() {} };
+
+/** The coverage mark for each audit record of an automatic change. */
+const marksOfActions: Readonly<Record<string, MarkName>> = {
+  AddMember: 'nodeJoined',
+  PromoteMember: 'invitedNodePromoted',
+  MoveMember: 'serverMoveNoted',
+  RemoveMember: 'nodeRemovedAutomatically',
+  ReplaceMember: 'wipedServerReadded',
+};
+
+/**
+ * The production code that decides who votes, wired as in src/node/start: bootstrap, admission, the reconciler and the
+ * operator's commands. Only gossip and the probe of a new member are models.
+ */
+export class NodeMembership {
+  readonly changes: MemberChanges;
+  readonly administration: Administration;
+  readonly pool: Pool;
+  readonly #process: RunningProcess;
+  readonly #world: World;
+
+  /** Must be called inside the process's simulated system. */
+  constructor(process: RunningProcess, readiness: Readiness, admission: Admission, world: World) {
+    this.#process = process;
+    this.#world = world;
+    const { machine, replica, node } = process;
+    const { id, address, setup } = machine;
+    const { profile, gossip, marks } = world;
+    const raft = () => replica.status();
+    const members = () => this.pool.members();
+    const config = {
+      ...setup,
+      // A version without cluster IDs has no `founders`.
+      founders: process.clusterVersion > clusterVersions.first ? setup.founders : [],
+      nodeName: id,
+      advertised: { rpc: parseHostPort(address) },
+      electionTimeoutMs: profile.settings.electionTimeoutMs,
+    };
+    const status = raft();
+    const isJoining = status.isBlank || admission.exemption === 'new';
+    const isFounding = config.founders.includes(id) && isBootstrapPending(status);
+    const tags = {
+      rpcAddress: address,
+      joinToken: isJoining ? `${id}@${world.scheduler.now}` : undefined,
+      nonVoter: setup.nonVoter,
+      founding: isFounding ? foundersTag(setup.founders) : undefined,
+      clusterId: status.cluster?.id,
+      memory: admission.exemption ?? 'ample',
+    };
+    this.pool = gossip.join(process, buildGossipTags(tags, []));
+    this.changes = new MemberChanges(replica, (peer) => this.#probe(peer), members);
+    const { pendingVoters } = this.changes;
+    pendingVoters.writer = { commit: (decide) => this.commitTrust(decide().trust) };
+    new MembershipReconciler({
+      id,
+      tags,
+      pool: this.pool,
+      raft,
+      membership: this.changes,
+      pendingVoters,
+      removeDeadAfterMs: profile.removeDeadAfterMs,
+      log: silentLog,
+      audit: { recordNodeAction: (method) => marks.hit(marksOfActions[method]) },
+    });
+    new Interval(() => {
+      admission.update(raft(), replica.summary, node.quota);
+      this.pool.setTag('memory', admission.exemption ?? 'ample');
+    }, limits.admissionPollMs);
+    startBootstrap({ config, hasNewIdentity: true, replica, members, log: silentLog });
+    const journal = { record() {} };
+    const parts = { config, journal, readiness, replica, membership: this.changes };
+    this.administration = new Administration(parts);
+  }
+
+  /** Commits a change to the list of invited nodes. */
+  commitTrust(trust: TrustChange): Promise<void> {
+    const { replica } = this.#process;
+    const { version } = replica.summary.subjects;
+    const change = { version, name: '', subject: undefined, loginKey: '', trust };
+    return new Promise((resolve, reject) =>
+      replica.propose({ type: 'setSubject', ...change }, (error, outcome) => {
+        this.#world.scheduler.expectMicrotasks();
+        if (outcome?.type === 'done') resolve();
+        else reject(error ?? new MokvError('UNAVAILABLE', 'a concurrent change'));
+      }),
+    );
+  }
+
+  async #probe({ id, address }: { id: string; address: string }): Promise<ProbedPeer> {
+    const { network, machineAt } = this.#world;
+    await delay(2 * network.latencyMs());
+    const from = this.#process.machine.number;
+    const machine = machineAt(address);
+    const peer = machine?.id === id ? machine.process : undefined;
+    const passes = (to: number) =>
+      network.links.passes(from, to, 1) && network.links.passes(to, from, 1);
+    if (peer === undefined || peer.isPaused || !passes(peer.machine.number))
+      throw new MokvError('UNAVAILABLE', 'the peer did not respond');
+    const { isBlank, cluster } = peer.replica.status();
+    return {
+      speaksMokv: true,
+      clusterId: cluster?.id,
+      clusterVersion: peer.clusterVersion,
+      directoryId: isBlank || !peer.hasDirectoryId ? undefined : directoryIdOf(peer.machine.root),
+    };
+  }
+}
