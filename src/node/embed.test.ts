@@ -179,9 +179,7 @@ describe('a node with a dataDir', () => {
       message: expect.stringContaining('another mokv is running'),
     });
     const dataDir = join(directory, 'copy');
-    // The node may delete this marker during the copy.
-    const filter = (path: string) => !path.endsWith('catching-up');
-    await cp(join(directory, 'data'), dataDir, { recursive: true, filter });
+    await cp(join(directory, 'data'), dataDir, { recursive: true });
     await expect(startNode({ dataDir })).rejects.toMatchObject({
       code: 'CONFIG',
       message: expect.stringContaining('has a copy of its data'),

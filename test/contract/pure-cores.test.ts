@@ -2,10 +2,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 
 // The linter bans impure imports, clocks and timers in the cores, but has no rule for async code or randomness.
-it.each(['raft', 'kv', 'gossip/core', 'server/http2'])(
+it.each(['raft/**/*', 'kv/**/*', 'gossip/core/**/*', 'server/http2/**/*', 'membership/planner'])(
   'src/node/%s uses no async code or Math.random',
   (core) => {
-    const sources = globSync(`src/node/${core}/**/*.ts`).filter(
+    const sources = globSync(`src/node/${core}.ts`).filter(
       (file) => !/(\.test|http2-socket)\.ts$/.test(file),
     );
     const impure = sources.filter((file) =>

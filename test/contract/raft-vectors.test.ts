@@ -178,7 +178,7 @@ describe('hashicorp/raft 1.7.3 maps, without semantic validation', () => {
     0: records.appendEntriesRecord,
     1: records.requestVoteRecord,
     2: records.installSnapshotRecord,
-    3: records.headerRecord,
+    3: records.timeoutNowRecord,
     4: records.preVoteRecord,
   };
   const beyond = ['append_entries/binary_data_70000', 'append_entries/uint64_max'];

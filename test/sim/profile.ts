@@ -21,6 +21,8 @@ export interface Profile {
   /** Whether all initial servers bootstrap together. Otherwise, one bootstraps and the rest join. */
   readonly bootstrapAll: boolean;
   readonly removeDeadAfterMs: number | undefined;
+  /** Whether machines get a `leader-priority`. */
+  readonly hasPriorities: boolean;
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
   /** Whether memory is too tight for two stores, so a node must drop its store before loading a snapshot. */
@@ -83,6 +85,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     nonvoters: rng.chance(0.2) ? 1 : 0,
     bootstrapAll: rng.chance(0.5),
     removeDeadAfterMs: createRng(seed, 'dead').chance(0.2) ? 4000 : undefined,
+    hasPriorities: createRng(seed, 'priorities').chance(0.25),
     settings: withLogBytes(
       { ...settingsOf(rng, { tickMs, latencyMeanMs, singleCommands }), preVote },
       createRng(seed, 'log').pick([100_000, 1e9, 1e9]),
@@ -181,6 +184,7 @@ function settingsOf(
   return {
     ...defaultRaftSettings,
     electionTimeoutMs,
+    priorityWaitMs: 3 * electionTimeoutMs,
     heartbeatIntervalMs: Math.round(electionTimeoutMs / rng.pick([5, 10])),
     leaderLeaseTimeoutMs: Math.round(Math.max(electionTimeoutMs / rng.pick([1, 2]), leaseMsMin)),
     rpcTimeoutMs: Math.round(electionTimeoutMs * rng.pick([1, 2, 4])),

@@ -5,7 +5,7 @@ import { bootstrapWrite } from '../support/raft/raft-disk.ts';
 import { ClusterObserver } from './checkers/cluster-observer.ts';
 import { checkKeys } from './checkers/keys.ts';
 import { diskAllowanceMs } from './checkers/liveness.ts';
-import { findWrongMember } from './checkers/membership.ts';
+import { findBetterLeader, findWrongMember } from './checkers/membership.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
 import { BulkClient } from './clients/bulk-client.ts';
@@ -15,7 +15,6 @@ import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
 import type { ScheduledFault } from './faults/fault.ts';
-import { drain } from './faults/machine-faults.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { Operator } from './faults/operator.ts';
 import { Outsiders } from './faults/outsiders.ts';
@@ -63,7 +62,7 @@ const limits = {
   repairMs: 75_000,
   /** The leadership has settled once it has not changed for this many election timeouts. */
   electionTimeoutsSettled: 12,
-  electionTimeoutsToSettle: 100,
+  electionTimeoutsToSettle: 200,
 } as const;
 
 /** The members of the newest committed configuration. */
@@ -200,31 +199,38 @@ class Simulation {
   async awaitMembership(): Promise<void> {
     const { committedLog } = this.#watch;
     const findWrong = () =>
-      findWrongMember(this.#machines, committedLog.latestConfiguration, this.#operator);
+      findWrongMember(
+        this.#machines,
+        committedLog.latestConfiguration ?? { servers: [] },
+        this.#operator,
+      );
     await this.#waitFor(() => this.#operator.isIdle && !findWrong(), limits.repairMs);
     const wrong = findWrong();
     if (wrong !== undefined) throw new Violation('I33', `${wrong}, long after faults stopped`);
   }
 
-  /** I34: the leadership settles, however many nodes are drained. Then returns them to service for the trials. */
+  /** I34: the leadership settles on one of the best voters. Then clears the priorities, which trials don't expect. */
   async awaitLeadership(): Promise<void> {
     const { electionTimeoutMs } = this.#profile.settings;
     let term = 0;
     let since = 0;
-    const hasSettled = (): boolean => {
+    const findProblem = (): string | undefined => {
       const { now } = this.#scheduler;
-      const current = this.#watch.leaderOf()?.raft.term;
-      if (current !== term) [term, since] = [current ?? 0, now];
-      return now - since >= limits.electionTimeoutsSettled * electionTimeoutMs;
+      const leader = this.#watch.leaderOf();
+      if (leader?.raft.term !== term) [term, since] = [leader?.raft.term ?? 0, now];
+      if (leader === undefined || now - since < limits.electionTimeoutsSettled * electionTimeoutMs)
+        return `the leadership has not settled in term ${term}`;
+      const better = findBetterLeader(this.#machines, leader);
+      return better && `${this.leader} instead of ${better}`;
     };
-    await this.#waitFor(hasSettled, limits.electionTimeoutsToSettle * electionTimeoutMs);
-    if (!hasSettled())
-      throw new Violation(
-        'I34',
-        `the leadership has not settled in term ${term}, long after faults stopped`,
-      );
+    await this.#waitFor(() => !findProblem(), limits.electionTimeoutsToSettle * electionTimeoutMs);
+    const problem = findProblem();
+    if (problem !== undefined) throw new Violation('I34', `${problem}, long after faults stopped`);
     this.#operator.stop();
-    for (const machine of this.#machines) drain(machine, false);
+    for (const machine of this.#machines) {
+      machine.setup = { ...machine.setup, priority: 0 };
+      machine.process?.replica.setConditions({ priority: 0 });
+    }
   }
 
   /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */
@@ -324,12 +330,12 @@ class Simulation {
   }
 
   #bootstrap(): void {
-    const { voters, nonvoters, bootstrapAll, clusterVersion } = this.#profile;
+    const { voters, nonvoters, bootstrapAll, clusterVersion, settings } = this.#profile;
     const machines = Array.from({ length: voters + nonvoters }, (_, number) =>
       this.#newMachine(number >= voters),
     );
-    if (bootstrapAll && clusterVersion === clusterVersions.first) {
-      // A version without `founders` needs hashicorp/raft's kind of bootstrap: the same first entry on every disk.
+    if (bootstrapAll && (clusterVersion === clusterVersions.first || !settings.preVote)) {
+      // `founders` needs cluster IDs and pre-vote. Without them, do as hashicorp/raft does: put one entry on every disk.
       const servers = machines.map(({ id, address, setup }) => ({
         id,
         address,
@@ -342,13 +348,17 @@ class Simulation {
     for (const machine of machines) {
       const bootstrap = !bootstrapAll && machine.number === 0;
       machine.setup = { ...machine.setup, founders, bootstrap };
+      // The first configuration has a placeholder for the address of a late founder.
+      if (bootstrapAll) this.#world.knownAddresses.seen(machine.id, machine.address);
       machine.start();
     }
   }
 
   #newMachine(nonVoter: boolean): Machine {
     const machine = new Machine(this.#machines.length, this.#world);
-    machine.setup = { ...machine.setup, nonVoter };
+    const { seed, hasPriorities } = this.#profile;
+    const priority = hasPriorities ? createRng(seed, machine.id).pick([0, 50, 100]) : 0;
+    machine.setup = { ...machine.setup, nonVoter, priority };
     this.#machines.push(machine);
     return machine;
   }

@@ -83,7 +83,8 @@ export async function runTrial(options: TrialOptions, leader: RunningProcess): P
 function checkWriter(writer: LivenessWriter, liveness: Liveness, watch: ClusterObserver): void {
   for (const wait of writer.waits) liveness.waited(wait);
   const { servedBy } = writer;
-  if (servedBy && servedBy !== watch.leaderOf()) liveness.leaderChanged(servedBy.machine.id);
+  if (servedBy?.isDrained === false && servedBy !== watch.leaderOf())
+    liveness.leaderChanged(servedBy.machine.id);
 }
 
 function situationOf({ world, watch, machines }: TrialOptions, leader: RunningProcess): Situation {
@@ -94,7 +95,7 @@ function situationOf({ world, watch, machines }: TrialOptions, leader: RunningPr
   );
   return {
     voters: voters.length,
-    leader: leader.machine.id,
+    leader: leader.isDrained ? undefined : leader.machine.id,
     hasSlowMember: machines.some(
       ({ isUp, faults }) =>
         isUp && scheduler.now < faults.slowUntil && scheduler.now >= faults.stalledUntil,

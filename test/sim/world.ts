@@ -1,4 +1,6 @@
 import type { Store } from '../../src/node/kv/store.ts';
+import type { TrustChange } from '../../src/node/kv/trust.ts';
+import type { MemberChanges } from '../../src/node/membership/member-changes.ts';
 import type { SnapshotMeta } from '../../src/node/raft/entry.ts';
 import type { RaftMessage, RaftRequest, RaftResponse } from '../../src/node/raft/messages.ts';
 import type { Output } from '../../src/node/raft/output.ts';
@@ -10,15 +12,15 @@ import type { LocalNode } from '../../src/node/server/local-node.ts';
 import type { StoreReads } from '../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../src/node/server/watch/watch.ts';
 import type { WatchHub } from '../../src/node/server/watch/watch-hub.ts';
+import type { Administration } from '../../src/node/start/administration.ts';
 import type { ChangeFeed } from '../../src/node/start/local-node.ts';
 import type { LogView } from './checkers/log-view.ts';
-import type { CrashPoint, DiskFailure } from './faults/fault.ts';
+import type { CrashPoint, DiskFailure, GossipDistortion } from './faults/fault.ts';
 import type { Clock } from './machine/clock.ts';
-import type { NodeMembership } from './machine/node-membership.ts';
 import type { Marks } from './marks.ts';
-import type { Gossip } from './network/gossip.ts';
 import type { KnownAddresses } from './network/known-addresses.ts';
 import type { Links } from './network/links.ts';
+import type { Pool } from './network/pool.ts';
 import type { Profile } from './profile.ts';
 import type { Rng } from './rng.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -33,7 +35,7 @@ export interface World {
   readonly marks: Marks;
   readonly rng: { readonly net: Rng; readonly disk: Rng; readonly process: Rng };
   readonly network: SimNetwork;
-  readonly gossip: Gossip;
+  readonly gossip: SimGossip;
   readonly watch: Observer;
   /** All machines, including the removed ones. */
   readonly machines: readonly SimMachine[];
@@ -71,6 +73,7 @@ export interface Setup {
   readonly bootstrap: boolean;
   readonly founders: readonly string[];
   readonly nonVoter: boolean;
+  readonly priority: number;
 }
 
 export interface SimMachine {
@@ -104,7 +107,10 @@ export interface RunningProcess {
   readonly hasDirectoryId: boolean;
   readonly raft: Raft;
   /** Undefined on an outsider, which is in no gossip pool. */
-  readonly membership: NodeMembership | undefined;
+  readonly membership: SimMembership | undefined;
+  readonly isDrained: boolean;
+  /** Whether the node got its current term through an operator's leadership transfer. */
+  readonly isChosen: boolean;
   readonly replica: Replica;
   readonly disk: SnapshotReceivingDisk;
   readonly node: LocalNode;
@@ -129,6 +135,21 @@ export interface RunningProcess {
   nextInboundId(): number;
 }
 
+/** What an operator can ask of a node. */
+export interface SimMembership {
+  readonly changes: MemberChanges;
+  readonly administration: Administration;
+  readonly pool: Pool;
+  /** Commits a change to the list of invited nodes. */
+  commitTrust(trust: TrustChange): Promise<void>;
+}
+
+export interface SimGossip {
+  join(process: RunningProcess, pool: Pool): void;
+  distort(machine: SimMachine, how: GossipDistortion, forMs: number): void;
+  heal(): void;
+}
+
 export interface SnapshotReceivingDisk extends ReplicaDisk {
   /** The duration of the last write or of the write in flight, whichever is longer, by the machine's clock. */
   readonly writeMs: number;
@@ -146,6 +167,8 @@ export interface SimNetwork {
   closed(connection: Connection): void;
   /** Whether the machine still has a connection to the process. */
   connects(dialer: SimMachine, process: RunningProcess): boolean;
+  /** Whether a small request from the machine would get a response from the process. */
+  canAsk(from: SimMachine, process: RunningProcess): boolean;
   /** Registers a stream that is waiting on a blocked link, to be resumed when a link may have reopened. */
   hold(waiting: { resumeHeld(): void }): void;
 }

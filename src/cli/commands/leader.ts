@@ -16,7 +16,7 @@ export const command: GroupDeclaration = {
       action: showLeader,
     }),
     transfer: defineCommand({
-      sentence: 'Transfer leadership, by default to the most up-to-date voter.',
+      sentence: 'Transfer leadership, by default to the voter best fit to lead.',
       examples: ['mokv leader transfer', 'mokv leader transfer n2'],
       exitCodes: [0, 2, 3, 5, 6, 7],
       arguments: [argument('[name]', 'voter to transfer leadership to')],

@@ -182,7 +182,7 @@ export class ClusterClient {
   }
 
   /**
-   * Transfers leadership to `target`, or by default to the most up-to-date voter.
+   * Transfers leadership to `target`, or by default to the voter best fit to lead.
    * @returns the new leader's ID.
    */
   async transferLeadership(target: string | undefined, call: CallOptions): Promise<string> {

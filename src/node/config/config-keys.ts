@@ -37,9 +37,9 @@ import {
  * All settings, in display order. Each has a flag and an environment variable: `rpc-port` is also `--rpc-port` and
  * `MOKV_RPC_PORT`.
  *
- * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, insecure, the
- * gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout, verify-every, cert-dir,
- * metrics-addr, log-format, the audit and backup settings, reflection and the limits.
+ * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, leader-priority,
+ * insecure, the gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout, verify-every,
+ * cert-dir, metrics-addr, log-format, the audit and backup settings, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {
@@ -129,6 +129,12 @@ export const configKeys = {
     rule: switchRule,
     default: 'false',
     help: 'join as a member that holds all data but does not vote',
+  },
+  'leader-priority': {
+    topic: 'cluster',
+    rule: countRule(0, 100),
+    default: '0',
+    help: 'preference for this node as the leader; a voter with a higher value takes over once it has been healthy for 30s',
   },
   insecure: {
     topic: 'security',

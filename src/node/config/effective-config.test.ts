@@ -25,6 +25,7 @@ it('shows every key with its value and its source', async () => {
     'statefulset               -                        default',
     'set-aside                 -                        default',
     'non-voter                 false                    default',
+    'leader-priority           0                        default',
     'insecure                  false                    default',
     'cert-dir                  /h/.mokv                 default',
     'acl-model-file            /h/.mokv/model.conf      default',

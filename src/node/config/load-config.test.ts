@@ -37,6 +37,7 @@ describe('loadConfig without a file', () => {
       bootstrap: true,
       founders: [],
       nonVoter: false,
+      leaderPriority: 0,
       security: {
         acl: {
           modelFile: '/home/anna/.mokv/model.conf',
@@ -428,8 +429,7 @@ describe('loadConfig with a file', () => {
     ['config-file: x\n', ':1: unknown key "config-file"', unknownKeyHint],
     ['data-dir: $X\n', ':1: data-dir: "$X": only $HOME and ~ are expanded, not $X', undefined],
   ])('rejects %j', async (text, message, hint) => {
-    const error = await loadFile(text).catch((caught: unknown) => caught);
-    expect(error).toMatchObject({ code: 'CONFIG', message: `${path}${message}` });
-    if (hint !== undefined) expect(error).toMatchObject({ hint });
+    const error = { code: 'CONFIG', message: `${path}${message}`, ...(hint && { hint }) };
+    await expect(loadFile(text)).rejects.toMatchObject(error);
   });
 });

@@ -86,6 +86,7 @@ export interface NodeConfig {
   readonly setAside: string | undefined;
   /** Whether the node stays a non-voter after it has joined a cluster. */
   readonly nonVoter: boolean;
+  readonly leaderPriority: number;
   /** Undefined in `insecure` mode (no TLS or authentication). */
   readonly security: NodeSecurity | undefined;
   /** Undefined if the node cannot become managed. */
@@ -159,6 +160,7 @@ export function toNodeConfig(
     statefulSet: values.statefulset || undefined,
     setAside: values['set-aside'] || undefined,
     nonVoter: values['non-voter'],
+    leaderPriority: values['leader-priority'],
     security: values.insecure ? undefined : securityOf(values, sources),
     metricsAddress:
       metricsPort === 0 ? undefined : { host: values['metrics-addr'], port: metricsPort },

@@ -1,9 +1,7 @@
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Member } from '../gossip/core/output.ts';
@@ -26,6 +24,7 @@ afterEach(() => rm(home, { recursive: true }));
 /** Starts a node with a budget of 32 MiB. `term` is 0 for an empty disk. */
 async function start({
   term = 0,
+  blank = false,
   isTemporary = false,
   otherMiB = 500,
   setting = -1,
@@ -34,16 +33,16 @@ async function start({
   const flags = { 'data-dir': home, 'memory-max': '256MiB', 'start-join-addrs': seeds };
   const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n2' });
   const onFailure = vi.fn();
+  const setConditions = vi.fn();
   const withdraw = vi.fn(async () => undefined);
-  const admission = await Admission.open(
+  const admission = new Admission(
     {
       config,
       isTemporary,
       gossip: { withdraw, knownMembers: [{ name: 'n1' } as Member] },
-      log: new CapturedLog(),
       onFailure,
     },
-    { hardState: { term } } as DurableState,
+    { hardState: { term, blank } } as DurableState,
   );
   const budget = (name: string, size: number) =>
     fixedBudget(name, { bytes: size * MiB, heapBytes: MiB });
@@ -58,9 +57,10 @@ async function start({
       leader: { id: 'n1' },
       configuration: { servers: [] },
     };
-    admission.update({ ...caughtUp, ...status } as RaftStatus, store as StoreSummary, quota);
+    const raft = () => ({ ...caughtUp, ...status }) as RaftStatus;
+    admission.update({ status: raft, summary: store as StoreSummary, setConditions }, quota);
   };
-  return { admission, update, onFailure, withdraw };
+  return { admission, update, onFailure, withdraw, setConditions };
 }
 
 const behind = { lagMs: undefined };
@@ -69,11 +69,12 @@ it('a node is new, also after a restart, until it has caught up', async () => {
   const first = await start();
   first.update(40, behind);
   expect(first.onFailure).not.toHaveBeenCalled();
-  const second = await start({ term: 1 });
+  expect(first.setConditions).toHaveBeenLastCalledWith({ isAdmitted: false });
+  const second = await start({ term: 1, blank: true });
   expect(second.admission.exemption).toBe('new');
   second.update(10);
   expect(second.admission.exemption).toBeUndefined();
-  await until('the marker to go', () => !existsSync(join(home, 'catching-up')) || undefined);
+  expect(second.setConditions).toHaveBeenLastCalledWith({ isAdmitted: true });
   const third = await start({ term: 1 });
   third.update(40);
   expect(third.admission.exemption).toBeUndefined();

@@ -1,17 +1,10 @@
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { messageOf } from '../../shared/errors.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
-import type { Member } from '../gossip/core/output.ts';
-import { gossipTags } from '../gossip/tags.ts';
 import { isVoter } from '../raft/membership/configuration.ts';
-import type { DurableState } from '../raft/persistence.ts';
+import { type DurableState, startsBlank } from '../raft/persistence.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import type { StoreSummary } from '../replica/store-summary.ts';
-import type { Logger } from '../runtime/logger.ts';
+import type { Replica } from '../replica/replica.ts';
 import { checkCapacity, checkStoreFits } from '../runtime/memory/check-fit.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
-import { exists, writeDataFile } from '../storage/directory.ts';
 import type { GossipAccess } from './gossip-access.ts';
 
 const limits = {
@@ -26,25 +19,17 @@ const limits = {
 export const exemptions = ['new', 'temporary'] as const;
 export type Exemption = (typeof exemptions)[number];
 
-/** Whether the member has never caught up. It may still stop for lack of memory, so it must not be promoted yet. */
-export function isNewMember({ tags }: Member): boolean {
-  return tags.get(gossipTags.memory) === 'new';
-}
-
 interface AdmissionOptions {
-  readonly config: Pick<
-    NodeConfig,
-    'dataDir' | 'nodeName' | 'memory' | 'startJoinAddresses' | 'managed'
-  >;
+  readonly config: Pick<NodeConfig, 'nodeName' | 'memory' | 'startJoinAddresses' | 'managed'>;
   readonly isTemporary?: boolean | undefined;
   readonly gossip: Pick<GossipAccess, 'withdraw' | 'knownMembers'>;
-  readonly log: Logger;
   onFailure(error: unknown): void;
 }
 
 /**
  * Decides whether this node's memory limits the cluster. A new node counts once it has caught up and the store fits,
- * and a temporary replica never does. Until then, the node stops if the store does not fit.
+ * and a temporary replica never does. Until then, the node stops if the store does not fit, and Raft keeps it blank
+ * (raft/membership/blank.ts), so it is still new after a restart.
  */
 export class Admission {
   /** Undefined once the node counts. */
@@ -54,21 +39,20 @@ export class Admission {
   readonly #options: AdmissionOptions;
   #caughtUpAt: number | undefined;
 
-  private constructor(options: AdmissionOptions, exemption: Exemption | undefined) {
+  constructor(options: AdmissionOptions, { hardState }: DurableState) {
     this.#options = options;
-    this.exemption = exemption;
-    this.isPending = exemption !== undefined;
+    if (options.isTemporary) this.exemption = 'temporary';
+    else if (startsBlank(hardState)) this.exemption = 'new';
+    this.isPending = this.exemption !== undefined;
   }
 
-  /** Must finish before the node accepts entries. A marker file keeps the node new across restarts. */
-  static async open(options: AdmissionOptions, { hardState }: DurableState): Promise<Admission> {
-    if (options.isTemporary) return new Admission(options, 'temporary');
-    if (hardState.term === 0) await writeDataFile(markerOf(options), '');
-    return new Admission(options, (await exists(markerOf(options))) ? 'new' : undefined);
-  }
-
-  update(status: RaftStatus, store: StoreSummary, quota: StoreQuota): void {
+  update(replica: Pick<Replica, 'status' | 'summary' | 'setConditions'>, quota: StoreQuota): void {
     if (this.exemption === undefined) return;
+    this.#check(replica.status(), replica.summary, quota);
+    replica.setConditions({ isAdmitted: !this.isPending });
+  }
+
+  #check(status: RaftStatus, store: Replica['summary'], quota: StoreQuota): void {
     const { config, gossip, onFailure } = this.#options;
     // A quorum may depend on a voter, so it must not stop.
     if (!status.isBlank && isVoter(status.configuration, config.nodeName)) {
@@ -102,13 +86,5 @@ export class Admission {
   #admit(): void {
     this.exemption = undefined;
     this.isPending = false;
-    // If the marker survives, the next start only repeats the check.
-    rm(markerOf(this.#options), { force: true }).catch((error: unknown) =>
-      this.#options.log.warn({ reason: messageOf(error) }, 'cannot delete a marker file'),
-    );
   }
-}
-
-function markerOf({ config }: AdmissionOptions): string {
-  return join(config.dataDir, 'catching-up');
 }

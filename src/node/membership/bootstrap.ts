@@ -13,7 +13,7 @@ import {
 import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { foundersTagOf, hasClusterData } from './reconcile-steps.ts';
+import { foundersTagOf, hasClusterData } from './member-tags.ts';
 
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {

@@ -16,8 +16,6 @@ const usual = {
   failedMs: afterMs,
   contactMs: afterMs as number | undefined,
   leadingMs: afterMs,
-  role: 'leader' as RaftStatus['role'],
-  configurationIndex: 5,
 };
 
 const verdict = {
@@ -33,7 +31,6 @@ describe('dead server removal', () => {
       verdict,
     ],
     ['selects a server that never responded to this leader', { contactMs: undefined }, verdict],
-    ['does nothing on a follower', { role: 'follower' }, undefined],
     ['skips a server that gossip only just marked as failed', { failedMs: afterMs - 1 }, undefined],
     ['skips a server that still responds to the leader', { contactMs: afterMs - 1 }, undefined],
     [
@@ -43,7 +40,6 @@ describe('dead server removal', () => {
     ],
     ['skips a server that gossip reports as alive', { member: 'alive' }, undefined],
     ['skips a server that is leaving', { member: 'leaving' }, undefined],
-    ['does nothing while another change is in progress', { configurationIndex: 11 }, undefined],
     ['does not remove one of three voters', { voters: 3, dead: ['n3'] }, undefined],
     [
       'does nothing unless the remaining voters form a healthy quorum',
@@ -70,10 +66,9 @@ describe('dead server removal', () => {
     ],
   ])('%s', (_, changes, found) => {
     const situation = { ...usual, ...changes };
-    const { failedMs, leadingMs } = situation;
-    const silence = { failedMs: () => failedMs, leadingMs };
-    const { members, status } = clusterOf(situation);
-    expect(findDeadServer(members, status, silence, afterMs)).toEqual(found);
+    const unchangedMs = () => Math.min(situation.failedMs, situation.leadingMs);
+    const view = { ...clusterOf(situation), unchangedMs, removeDeadAfterMs: afterMs };
+    expect(findDeadServer(view)).toEqual(found);
   });
 });
 
@@ -86,12 +81,12 @@ function clusterOf(situation: typeof usual): {
   const servers = ids.map((id): Server => {
     return { id, address: `${id}:8400`, suffrage: isDead(id) ? situation.suffrage : 'voter' };
   });
-  const { role, configurationIndex, contactMs } = situation;
+  const { contactMs } = situation;
   const [leader] = servers;
   const status = {
-    role,
+    role: 'leader' as const,
     leader,
-    configurationIndex,
+    configurationIndex: 5,
     configuration: { servers },
     isBlank: false,
     isRemoved: false,

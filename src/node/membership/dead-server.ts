@@ -5,12 +5,13 @@ import { isVoter, type ServerId } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 
-/** Inputs for measuring how long a server has been unreachable, in milliseconds. */
-export interface Downtime {
-  /** How long this node has seen the member as failed in gossip. */
-  failedMs(id: ServerId): number;
-  /** How long this node has been the leader. */
-  readonly leadingMs: number;
+interface DeadServerView {
+  readonly status: RaftStatus;
+  readonly members: readonly Member[];
+  /** How long this leader has seen the member with its current gossip status. */
+  unchangedMs(id: ServerId): number;
+  /** How long a server must be down before it is removed. Undefined disables removal. */
+  readonly removeDeadAfterMs: number | undefined;
 }
 
 export interface DeadServer {
@@ -21,22 +22,18 @@ export interface DeadServer {
 
 /**
  * Finds the first dead server that is safe to remove, following Consul's autopilot: it has been unreachable over both
- * gossip and Raft for `afterMs`, no other change is in progress, a quorum of voters is healthy and caught up without
- * it, and at least three voters remain.
+ * gossip and Raft for `removeDeadAfterMs`, a quorum of voters is healthy and caught up without it, and at least three
+ * voters remain.
  */
-export function findDeadServer(
-  members: readonly Member[],
-  status: RaftStatus,
-  downtime: Downtime,
-  afterMs: number,
-): DeadServer | undefined {
-  const { role, configuration, configurationIndex, commitIndex, peers } = status;
-  if (role !== 'leader' || configurationIndex > commitIndex) return undefined;
+export function findDeadServer(view: DeadServerView): DeadServer | undefined {
+  const { status, members, unchangedMs, removeDeadAfterMs: afterMs } = view;
+  if (afterMs === undefined) return undefined;
+  const { configuration, peers } = status;
   for (const { id } of configuration.servers) {
     const member = members.find(({ name }) => name === id);
     const peer = peers.find((one) => one.id === id);
     if (member?.status !== 'failed' || peer === undefined) continue;
-    const silentMs = Math.min(downtime.failedMs(id), peer.lastContactMs ?? downtime.leadingMs);
+    const silentMs = Math.min(unchangedMs(id), peer.lastContactMs ?? afterMs);
     if (silentMs < afterMs) continue;
     const voters = voterStates(status, id).length;
     const { ok, reason } = okToStop(voterStates(status), [id]);

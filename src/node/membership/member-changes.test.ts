@@ -1,4 +1,7 @@
+import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { until } from '../../../test/support/poll.ts';
+import { poolMember } from '../../../test/support/raft/leader-status.ts';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
@@ -139,38 +142,78 @@ it('a leader rejects an older node while a higher cluster version is being commi
   replica.propose({ type: 'set', key: bytes('a'), value: Buffer.from('1') }, () => {});
   harness.turn();
   const older = { id: 'n2', address: 'host:2', speaksMokv: true, clusterVersion: 1 };
-  const added = new MemberChanges(replica, () => Promise.reject()).addVerified(
-    { ...older, clusterId: undefined },
-    { nonVoter: true },
-  );
+  const added = new MemberChanges(replica, async () => ({ ...older, clusterId: undefined })).add({
+    ...older,
+    nonVoter: true,
+  });
+  // The probe passes, and the change waits for the version.
+  await setImmediate();
   harness.settle();
   await expect(added).rejects.toThrow('n2 runs an older version');
   expect(replica.isMember('n2')).toBe(false);
 });
 
 it('a leader keeps a voter if the quorum would otherwise depend on an empty node', async () => {
-  const harness = new ReplicaHarness(['n1', 'n2', 'n3']);
+  const { replica } = leaderWithEmptyNode(['n1', 'n2', 'n3']);
+  expect(replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
+  await expect(new MemberChanges(replica, () => Promise.reject()).remove('n3')).rejects.toThrow(
+    '1 of 2 remaining voters can vote, but a quorum needs 2',
+  );
+});
+
+it('a leader rejects the second of two concurrent removals that are only safe alone', async () => {
+  const harness = leaderWithEmptyNode(['n1', 'n2', 'n3', 'n4']);
+  const membership = new MemberChanges(harness.replica, () => Promise.reject());
+  let outcomes: PromiseSettledResult<void>[] | undefined;
+  void Promise.allSettled([membership.remove('n3'), membership.remove('n4')]).then((all) => {
+    outcomes = all;
+  });
+  await until('both calls to end', () => {
+    respond(harness);
+    return outcomes;
+  });
+  const message = expect.stringContaining('1 of 2 remaining voters can vote');
+  expect(outcomes).toMatchObject([{ status: 'fulfilled' }, { reason: { message } }]);
+  expect(harness.replica.isMember('n4')).toBe(true);
+});
+
+it('a leader does not pretend to demote a node that still asks to vote', async () => {
+  const harness = leaderWithEmptyNode(['n1']);
+  harness.replica.changeConfiguration({
+    type: 'addNonvoter',
+    id: 'n2',
+    address: 'n2:1',
+    isStaging: true,
+  });
+  harness.settle();
+  const members = () => [poolMember('n2', { join: 'token' })];
+  const membership = new MemberChanges(harness.replica, () => Promise.reject(), members);
+  await expect(membership.demote('n2')).rejects.toThrow('n2 is still joining');
+});
+
+/** Returns a leader whose peers have all responded. n2 started with an empty disk, so it rejects every request. */
+function leaderWithEmptyNode(voters: string[]): ReplicaHarness {
+  const harness = new ReplicaHarness(voters);
   harness.lead();
+  respond(harness);
+  return harness;
+}
+
+function respond(harness: ReplicaHarness): void {
   harness.tick(100);
-  for (const request of harness.sent) {
-    if (request.type !== 'appendEntries' || !request.heartbeat) continue;
+  for (const request of harness.sent.splice(0)) {
+    if (request.type !== 'appendEntries') continue;
     const { rpcId, term, from, fromAddress, to, toAddress } = request;
-    harness.replica.receive({
+    const envelope = {
       rpcId,
       term,
       from: to,
       fromAddress: toAddress,
       to: from,
       toAddress: fromAddress,
-      success: to !== 'n2',
-      lastLogIndex: 0,
-      noRetryBackoff: false,
-      type: 'appendEntriesResponse',
-    });
+    };
+    const result = { success: to !== 'n2', lastLogIndex: 0, noRetryBackoff: false };
+    harness.replica.receive({ ...envelope, ...result, type: 'appendEntriesResponse' });
   }
   harness.settle();
-  expect(harness.replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
-  await expect(
-    new MemberChanges(harness.replica, () => Promise.reject()).remove('n3'),
-  ).rejects.toThrow('1 of 2 remaining voters can vote, but a quorum needs 2');
-});
+}

@@ -15,14 +15,17 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Member } from '../gossip/core/output.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import {
+  isVoter,
   type Server,
   type ServerId,
   serverOf,
   votersOf,
 } from '../raft/membership/configuration.ts';
 import { recordsOtherDirectory } from '../raft/membership/directory.ts';
-import type { ConfigurationChange } from '../raft/membership/membership.ts';
+import { type ConfigurationChange, configurationAfter } from '../raft/membership/membership.ts';
+import type { Proposed, RaftRejection } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import { toRejectionError } from '../replica/proposals.ts';
@@ -30,7 +33,7 @@ import type { Replica } from '../replica/replica.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { poll } from '../runtime/poll.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
-import { isNewMember } from './admission.ts';
+import { isNewMember } from './member-tags.ts';
 import { PendingVoters } from './pending-voters.ts';
 
 /** Timeouts that involve round trips between nodes scale with the election timeout. */
@@ -75,9 +78,14 @@ export class MemberChanges implements ClusterMembership {
   async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
     checkMember(id, address);
-    if (!this.#hasAddress(id, address))
-      await this.addVerified(await this.verify(member, waitMs), member);
-    else if (!nonVoter) await this.promote(id);
+    if (!this.#hasAddress(id, address)) {
+      const verified = await this.verify(member, waitMs);
+      const change = { type: 'addNonvoter', id, address, isStaging: !nonVoter } as const;
+      // Check again: the cluster version may have been raised while this change was queued.
+      if (!this.#hasAddress(id, address))
+        await this.#change(change, () => this.#rejectIncompatible(verified));
+    }
+    if (!nonVoter) await this.promote(id);
   }
 
   /** Verifies that the server at `address` has a peer certificate for `id` and is compatible with this cluster. */
@@ -89,23 +97,16 @@ export class MemberChanges implements ClusterMembership {
     return verified;
   }
 
-  async addVerified(
-    member: VerifiedMember,
-    { nonVoter }: Pick<NewMember, 'nonVoter'>,
-  ): Promise<void> {
-    const { id, address } = member;
-    if (!this.#hasAddress(id, address)) {
-      // Check again: the cluster version may have been raised while this change was queued.
-      await this.#change({ type: 'addNonvoter', id, address }, () =>
-        this.#rejectIncompatible(member),
-      );
-    }
-    if (!nonVoter) await this.promote(id);
-  }
-
-  /** Updates server addresses. The caller must have verified the identity of each server other than this node. */
-  async move(addresses: ReadonlyMap<ServerId, string>): Promise<void> {
-    await this.#change({ type: 'moveServers', addresses });
+  /**
+   * Proposes a change of the planner's before anything else can happen, so that its checks still hold. Resolves with
+   * false if the change must be planned again. `added` is the server that the change adds.
+   */
+  async changeNow(change: ConfigurationChange, added?: VerifiedMember): Promise<boolean> {
+    if (added !== undefined) this.#rejectIncompatible(added);
+    const answer = this.#replica.changeConfiguration(change);
+    if (answer.type === 'changeInProgress') return false;
+    await this.#awaitApplied(answer);
+    return true;
   }
 
   async promote(id: ServerId): Promise<void> {
@@ -121,14 +122,12 @@ export class MemberChanges implements ClusterMembership {
     });
   }
 
-  /** Proposes the promotion immediately, so that the caller's check of the server's health still holds. */
-  async promoteCaughtUp(id: ServerId): Promise<void> {
-    await this.#change({ type: 'addVoter', id, address: this.#server(id).address });
-  }
-
   async demote(id: ServerId): Promise<void> {
+    this.#rejectIfJoining(this.#server(id));
     await this.#rejectQuorumLoss(this.#server(id));
-    if ((await this.#cancelPromotion(id)) && this.#server(id).suffrage !== 'voter') return;
+    const wasInvited = await this.#cancelPromotion(id);
+    const { suffrage, isStaging } = this.#server(id);
+    if (wasInvited && suffrage !== 'voter' && !isStaging) return;
     await this.#change({ type: 'demoteVoter', id });
   }
 
@@ -147,9 +146,9 @@ export class MemberChanges implements ClusterMembership {
     await this.#change({ type: 'removeServer', id, isExpulsion });
   }
 
-  async transferLeadership(target: ServerId | undefined): Promise<ServerId> {
+  async transferLeadership(target: ServerId | undefined, isManual = false): Promise<ServerId> {
     if (target !== undefined) this.#server(target);
-    const answer = this.#replica.transferLeadership(target);
+    const answer = this.#replica.transferLeadership(target, isManual);
     if (answer.type !== 'transferring' || !('target' in answer)) throw toRejectionError(answer);
     const settled = await poll(this.#scaleTimeout(limits.transferMs), () => {
       const status = this.#replica.status();
@@ -179,6 +178,15 @@ export class MemberChanges implements ClusterMembership {
     const mayBeListed =
       this.#server(id).suffrage !== 'voter' || this.pendingVoters.names.includes(id);
     return mayBeListed && (await this.pendingVoters.remove(id));
+  }
+
+  /** The planner would undo the demotion of a node that still asks to vote. */
+  #rejectIfJoining({ id, isStaging }: Server): void {
+    const member = this.#gossipMembers().find(({ name }) => name === id);
+    if (!isStaging || !member?.tags.has(gossipTags.join)) return;
+    throw new MokvError('INVALID_ARGUMENT', `${id} is still joining, and asks to be a voter`, {
+      hint: `restart ${id} with non-voter: true, or demote it once it votes`,
+    });
   }
 
   /** Probes the server until it responds with a certificate for its name. */
@@ -215,14 +223,19 @@ export class MemberChanges implements ClusterMembership {
       throw replacedDirectoryError(member);
   }
 
-  /** Waits for any pending change, proposes `change`, and resolves once it is applied. */
+  /** Waits for any pending change, proposes `change` if it is still safe, and resolves once it is applied. */
   async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
     const answer = await poll(this.#scaleTimeout(limits.pendingChangeMs), () => {
       check();
+      this.#checkQuorumAfter(change);
       const attempt = this.#replica.changeConfiguration(change);
       return attempt.type === 'changeInProgress' ? undefined : attempt;
     });
-    if (answer?.type !== 'proposed') throw toRejectionError(answer ?? { type: 'changeInProgress' });
+    await this.#awaitApplied(answer ?? { type: 'changeInProgress' });
+  }
+
+  async #awaitApplied(answer: Proposed | RaftRejection): Promise<void> {
+    if (answer.type !== 'proposed') throw toRejectionError(answer);
     await promisify(this.#replica.awaitApplied).call(this.#replica, answer);
   }
 
@@ -243,7 +256,9 @@ export class MemberChanges implements ClusterMembership {
       'DEADLINE_EXCEEDED',
       `${id} is a non-voter and still catching up: ${progress}`,
       {
-        hint: `when it has caught up, run 'mokv member promote ${id}'`,
+        hint: this.#server(id).isStaging
+          ? 'it becomes a voter once it has caught up'
+          : `when it has caught up, run 'mokv member promote ${id}'`,
       },
     );
   }
@@ -252,9 +267,7 @@ export class MemberChanges implements ClusterMembership {
   #isNew(id: ServerId): boolean {
     const member = this.#gossipMembers().find((one) => one.name === id && isNewMember(one));
     if (member === undefined || member.status === 'alive') return member !== undefined;
-    throw new MokvError('UNAVAILABLE', `${id} stopped responding before it had caught up`, {
-      hint: `check the log of ${id}, and start it again`,
-    });
+    throw stoppedMemberError(id);
   }
 
   #scaleTimeout(ms: number): number {
@@ -281,31 +294,51 @@ export class MemberChanges implements ClusterMembership {
     });
   }
 
-  /**
-   * Rejects removing or demoting a voter if the remaining voters could not form a quorum. Voters that cannot vote yet,
-   * because they started with an empty disk or at a new address, are not counted.
-   */
+  /** Rejects removing or demoting a voter if the remaining voters could not form a quorum. */
   async #rejectQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;
     const remaining = (): Quorum => quorumOf(voterStates(this.#requireLeader(), id));
     const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
     if (await poll(this.#scaleTimeout(limits.firstResponsesMs), hasQuorum)) return;
-    const { voters, voting, needed } = remaining();
-    const arithmetic =
-      voters === 0
-        ? 'it is the only voter'
-        : `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
-    throw new MokvError(
-      'CONDITION_FAILED',
-      `the cluster would lose quorum without ${id}: ${arithmetic}`,
-      {
-        hint:
-          voters === 0
-            ? onlyVoterHint(id, this.#requireLeader().peers)
-            : 'bring an unavailable voter back online, or add a new voter first',
-      },
-    );
+    throw quorumLossError(id, remaining(), this.#requireLeader().peers);
   }
+
+  /** Another change, or a failure, may have come in between since the call was checked. */
+  #checkQuorumAfter(change: ConfigurationChange): void {
+    const status = this.#requireLeader();
+    const { configuration, configurationIndex, commitIndex, peers } = status;
+    const after = configurationAfter(configuration, change);
+    if (configurationIndex > commitIndex || after.type !== 'changed' || !('id' in change)) return;
+    const isPromotion = isVoter(after.configuration, change.id);
+    if (isPromotion === isVoter(configuration, change.id)) return;
+    const quorum = quorumOf(voterStates({ ...status, configuration: after.configuration }));
+    if (quorum.failureTolerance >= 0) return;
+    throw isPromotion ? stoppedMemberError(change.id) : quorumLossError(change.id, quorum, peers);
+  }
+}
+
+/** Voters that cannot vote yet, because they started with an empty disk or at a new address, are not counted. */
+function quorumLossError(
+  id: ServerId,
+  { voters, voting, needed }: Quorum,
+  peers: readonly PeerStatus[],
+): MokvError {
+  const arithmetic =
+    voters === 0
+      ? 'it is the only voter'
+      : `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
+  const hint =
+    voters === 0
+      ? onlyVoterHint(id, peers)
+      : 'bring an unavailable voter back online, or add a new voter first';
+  const message = `the cluster would lose quorum without ${id}: ${arithmetic}`;
+  return new MokvError('CONDITION_FAILED', message, { hint });
+}
+
+function stoppedMemberError(id: ServerId): MokvError {
+  return new MokvError('UNAVAILABLE', `${id} stopped responding before it had caught up`, {
+    hint: `check the log of ${id}, and start it again`,
+  });
 }
 
 function unverifiedMemberError({ id, address }: Address, cause: unknown): MokvError {

@@ -22,8 +22,8 @@ import {
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { type Admission, type Exemption, exemptions } from './admission.ts';
 import type { GossipAccess } from './gossip-access.ts';
-import { isInOtherCluster, joinTokenOf } from './reconcile-steps.ts';
-import type { GossipPool } from './reconciler.ts';
+import { isInOtherCluster, joinTokenOf } from './member-tags.ts';
+import type { GossipPool } from './own-tags.ts';
 
 const limits = {
   pollMs: 250,
@@ -93,7 +93,7 @@ export interface MemberMemoryOptions {
   readonly config: NodeConfig;
   readonly pool: Pick<GossipPool, 'members'>;
   readonly gossip: Pick<GossipAccess, 'setTag'>;
-  readonly replica: Pick<Replica, 'status' | 'summary' | 'propose' | 'memory'>;
+  readonly replica: Pick<Replica, 'status' | 'summary' | 'propose' | 'memory' | 'setConditions'>;
   readonly quota: StoreQuota;
   readonly admission: Pick<Admission, 'exemption' | 'update'>;
   readonly log: Logger;
@@ -140,11 +140,10 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
       .map(({ budget }) => (alive.has(budget.member) ? budget : withoutClients(budget)));
   };
   const poll = (): void => {
-    const status = replica.status();
-    const { configuration, cluster, role } = status;
+    const { configuration, cluster, role } = replica.status();
     const members = configuration.servers.map((server) => server.id);
     learn(members, cluster?.id);
-    admission.update(status, replica.summary, quota);
+    admission.update(replica, quota);
     advertise();
     const { clusterVersion, limits: active } = replica.summary;
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;

@@ -4,9 +4,11 @@ import { advanceUntil, fakeClockForEachTest } from '../../../test/support/fake-c
 import { healthyNodeFields } from '../../../test/support/raft/leader-status.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
+import { type ConfigurationChange, configurationAfter } from '../raft/membership/membership.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
-import { buildGossipTags, MembershipReconciler } from './reconciler.ts';
+import { buildGossipTags } from './own-tags.ts';
+import { MembershipReconciler } from './reconciler.ts';
 
 fakeClockForEachTest();
 
@@ -26,7 +28,6 @@ class World {
   readonly expelled = new Set<string>();
   readonly pending = {
     names: [] as string[],
-    read: async (): Promise<string[]> => this.pending.names,
     remove: async (id: string): Promise<boolean> => {
       this.pending.names = this.pending.names.filter((name) => name !== id);
       return true;
@@ -46,25 +47,17 @@ class World {
         if (this.hanging.has(member.id)) await new Promise(() => {});
         return { ...member, speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
       },
-      addVerified: async (added: { readonly id: string }, { nonVoter }: { nonVoter: boolean }) =>
-        this.#change(nonVoter ? 'stage' : 'add', added.id),
-      promoteCaughtUp: async (promoted: string) => this.#change('promote', promoted),
-      move: async (moves: ReadonlyMap<string, string>) => {
-        this.changes.push(`move ${[...moves.keys()].join(' ')}`);
-        this.servers = this.servers.map((one) => ({
-          ...one,
-          address: moves.get(one.id) ?? one.address,
-        }));
-      },
-      demote: async (demoted: string) => this.#change('demote', demoted),
-      remove: async (removed: string) => this.#change('remove', removed),
+      changeNow: async (change: ConfigurationChange) => this.#change(change),
     };
     const raft = () => ({
       ...statusOf(id === 'n1' ? this.role : 'follower', this.servers),
+      leader: { id: 'n1', address: 'n1:8400' },
       isBlank: this.blank.has(id),
       isRemoved: false,
       expelled: this.expelled,
-      peers: this.servers.map((one) => peerOf(one.id, this.lagging.has(one.id))),
+      peers: this.servers.map((one) =>
+        peerOf(one.id, this.lagging.has(one.id), this.blank.has(one.id)),
+      ),
     });
     const options = {
       id,
@@ -91,22 +84,25 @@ class World {
     for (const one of this.#running) one.close();
   }
 
-  #change(type: string, id: string): void {
+  #change(change: ConfigurationChange): boolean {
     if (this.refusals > 0) {
       this.refusals -= 1;
       throw new Error('not now');
     }
-    this.changes.push(`${type} ${id}`);
-    const rest = this.servers.filter((one) => one.id !== id);
-    const suffrage = type === 'add' || type === 'promote' ? 'voter' : 'nonvoter';
-    this.servers = type === 'remove' ? rest : [...rest, { ...server(id), suffrage }];
+    const after = configurationAfter({ servers: this.servers }, change);
+    if (after.type !== 'changed') throw new Error(JSON.stringify(after));
+    this.servers = after.configuration.servers;
+    if (change.type === 'demoteVoter') this.blank.delete(change.id);
+    if ('id' in change) this.changes.push(`${change.type} ${change.id}`);
+    return true;
   }
 }
 
-function peerOf(id: string, isLagging: boolean): PeerStatus {
+function peerOf(id: string, isLagging: boolean, isBlank: boolean): PeerStatus {
   const progress = { state: 'pipeline', matchIndex: 1, nextIndex: 2, inflight: 0 } as const;
   const times = { lastContactMs: 0, lagMs: 0, writingMs: 0, unreachedMs: 0 };
-  return { id, ...progress, ...times, acceptsHeartbeats: true, isCurrent: !isLagging };
+  const health = { acceptsHeartbeats: !isBlank, isResponsive: !isBlank, isCurrent: !isLagging };
+  return { id, ...progress, ...times, ...health, isBlank };
 }
 
 describe('invited nodes', () => {
@@ -132,37 +128,10 @@ describe('invited nodes', () => {
       await joined(id);
     }
     await advanceUntil('the next poll', () => !world.tag('n1', 'joined'));
-    expect(world.changes).toEqual(['stage n2', 'stage n3']);
+    expect(world.changes).toEqual(['addNonvoter n2', 'addNonvoter n3']);
     world.lagging.clear();
     await pendingCount(0);
     expect(world.deeds.slice(2)).toEqual(['PromoteMember n2', 'PromoteMember n3']);
-  });
-
-  it('are not promoted while one of them may still stop for lack of memory', async () => {
-    invite('n2', 'n3');
-    world.servers = [
-      server('n1'),
-      ...['n2', 'n3'].map((id) => ({ ...server(id), suffrage: 'nonvoter' }) as const),
-    ];
-    world.run('n2');
-    world.members.set(
-      'n3',
-      buildGossipTags({ rpcAddress: 'n3:8400', joinToken: undefined, memory: 'new' }, []),
-    );
-    world.run('n4', 'token', true);
-    await advanceUntil('a poll', () => world.changes.includes('stage n4'));
-    await advanceUntil('the next poll', () => !world.tag('n4', 'join_nonvoter'));
-    expect(world.changes).toEqual(['stage n4']);
-    world.run('n3');
-    await pendingCount(0);
-  });
-
-  it('are promoted by the next leader after a crash between the two promotions', async () => {
-    invite('n2', 'n3');
-    world.servers = [server('n1'), server('n2'), { ...server('n3'), suffrage: 'nonvoter' }];
-    world.run('n3');
-    await pendingCount(0);
-    expect(world.changes).toEqual(['promote n3']);
   });
 
   it.each([
@@ -174,7 +143,7 @@ describe('invited nodes', () => {
     world.expelled.add('n3');
     world.run('n3', token);
     await pendingCount(0);
-    expect(world.changes).toEqual(['stage n3', 'promote n3']);
+    expect(world.changes).toEqual(['addNonvoter n3', 'addVoter n3']);
   });
 
   it('are never promoted if they are configured as non-voters', async () => {
@@ -182,15 +151,7 @@ describe('invited nodes', () => {
     world.servers = [server('n1'), server('n2')];
     world.run('n3', 'token', true);
     await pendingCount(0);
-    expect(world.changes).toEqual(['stage n3']);
-  });
-
-  it('are forgotten, oldest first, if too many never arrive', async () => {
-    const absent = Array.from({ length: 18 }, (_, index) => `absent${index}`);
-    invite('n2', ...absent);
-    world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
-    await pendingCount(17);
-    expect(world.pending.names).toEqual(['n2', ...absent.slice(2)]);
+    expect(world.changes).toEqual(['addNonvoter n3']);
   });
 });
 
@@ -206,7 +167,7 @@ describe('MembershipReconciler', () => {
     await advanceUntil('the wish to be fulfilled', () => world.changes.length > 0);
     await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
     await advanceUntil('the leader to take its tag back', () => !world.tag('n1', 'joined'));
-    expect(world.changes).toEqual(['add n2']);
+    expect(world.changes).toEqual(['addNonvoter n2', 'addVoter n2']);
     expect(world.deeds).toEqual(['AddMember n2']);
   });
 
@@ -241,7 +202,7 @@ describe('MembershipReconciler', () => {
     world.run('n1');
     world.run('n2', 'token');
     await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
-    expect(world.changes).toEqual(['demote n2', 'add n2']);
+    expect(world.changes).toEqual(['demoteVoter n2', 'addVoter n2']);
     expect(world.deeds).toEqual(['ReplaceMember n2']);
   });
 
@@ -251,7 +212,7 @@ describe('MembershipReconciler', () => {
     world.run('n1');
     world.run('n2', 'token');
     await advanceUntil('the node to take its tag back', () => !world.tag('n2', 'join'));
-    expect(world.changes).toEqual(['add n2']);
+    expect(world.changes).toEqual(['demoteVoter n2', 'addVoter n2']);
   });
 
   it('skips a voter that requested to join but has resumed voting', async () => {
@@ -276,8 +237,8 @@ describe('MembershipReconciler', () => {
     world.hanging.add('n2');
     world.run('n1');
     for (const id of ['n2', 'n3', 'n4']) world.run(id, `token of ${id}`);
-    await advanceUntil('the others to be added', () => world.changes.length > 1);
-    expect(world.changes).toEqual(['add n3', 'add n4']);
+    await advanceUntil('the others to be added', () => world.changes.length === 4);
+    expect(world.servers).toEqual(['n1', 'n3', 'n4'].map(server));
   });
 
   it('forgets a node that has left the pool', async () => {

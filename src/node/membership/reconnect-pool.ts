@@ -73,7 +73,7 @@ export function reconnectPool(options: ReconnectOptions): () => void {
  * missing. Members that left gracefully are skipped.
  *
  * The leader skips missing non-voters, which connect on their own. A manually added non-voter must first drop its
- * `join` tag (reconciler.ts), or entering the gossip pool would get it promoted to voter.
+ * `join` tag (own-tags.ts), or entering the gossip pool would get it promoted to voter.
  */
 function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contact[] {
   const { role, leader, leaderContactMs, peers, configuration, isBlank } = raft();

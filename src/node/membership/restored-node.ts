@@ -7,7 +7,7 @@ import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { writeDataFile } from '../storage/directory.ts';
-import { isInOtherCluster } from './reconcile-steps.ts';
+import { isInOtherCluster } from './member-tags.ts';
 
 const limits = { pollMs: 250 } as const;
 

@@ -34,8 +34,6 @@ export interface ReplicaObserverOptions {
   onClaimed(event: ForeignCluster): void;
   /** Called when another data directory has replaced this node's. */
   onReplaced(by: DirectoryRecord): void;
-  /** Called when this leader replaces a member's data directory. */
-  onPeerReplaced(member: string): void;
 }
 
 type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
@@ -55,7 +53,6 @@ export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaO
       if (event.type === 'leaderChanged' && event.leader !== undefined) options.onLeaderKnown();
       if (event.type === 'foreignCluster' && event.isClaimed) options.onClaimed(event);
       if (event.type === 'replaced') options.onReplaced(event.by);
-      if (event.type === 'peerReplaced') options.onPeerReplaced(event.peer);
     },
     writeDurable: (durationMs) => {
       metrics.writeDurable(durationMs);
@@ -171,8 +168,8 @@ export function createRaftReporter(
       }
       case 'removed':
         return alarm('warn', { peer: event.peer }, { code: 'self-removed', peer: event.peer });
-      case 'peerReplaced':
-        return log.info({ member: event.peer }, 'a member has a new data directory');
+      case 'handingOver':
+        return log.info({ to: event.peer, cause: event.cause }, 'transferring leadership');
       case 'messageRefused':
         return log.warn({ peer: event.peer, reason: event.reason }, 'raft message refused');
     }

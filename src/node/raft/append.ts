@@ -3,6 +3,7 @@ import { logCapacityOf } from './compaction.ts';
 import { type Entry, entryTypes, noBytes } from './entry.ts';
 import { clearBlankIfSafe, withholdsSuccess } from './membership/blank.ts';
 import type { AppendEntries } from './messages.ts';
+import { isUnfit } from './ranking.ts';
 import { buildRejection, responseEnvelope } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
@@ -60,9 +61,10 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
  * the leader.
  */
 function onHeartbeat(state: RaftState, request: AppendEntries) {
-  const { persistence, commitIndex, appliedIndex, restore, now } = state;
+  const { persistence, commitIndex, appliedIndex, restore, conditions, now } = state;
   state.lag.recordCommit(request.commitBound ?? commitIndex, now);
   state.paceMs = request.paceMs ?? 0;
+  state.priorityHandovers = request.priorityHandovers ?? 0;
   const { writingMs, lastWriteMs } = persistence.writeTimes(now);
   followLeaderTimeout(state, request);
   return {
@@ -70,6 +72,9 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
     writingMs,
     lastWriteMs: Math.max(lastWriteMs, 1),
     candidates: recentCandidates(state),
+    isDrained: conditions.isDrained,
+    isUnfit: isUnfit(state),
+    priority: conditions.priority,
     unapplied: (restore?.snapshot.index ?? state.applyingIndex) - appliedIndex,
   };
 }

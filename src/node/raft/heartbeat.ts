@@ -86,6 +86,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
     heartbeat: true,
     commitBound: commitBound(state, leadership),
     paceMs: state.paceMs,
+    priorityHandovers: state.priorityHandovers || undefined,
     toDirectory: isOther ? committedDirectory(state, peer.id) : undefined,
     electionTimeoutMs: advertisedTimeout(state.settings.electionTimeoutMs),
   });
@@ -116,5 +117,8 @@ export function onHeartbeatResponse(
   }
   peer.unapplied = unapplied;
   peer.candidates = response.candidates;
+  peer.isDrained = response.isDrained ?? false;
+  peer.isUnfit = response.isUnfit ?? false;
+  peer.priority = response.priority ?? 0;
   peer.lag.recordProgress(peer.matchIndex - unapplied);
 }

@@ -9,7 +9,7 @@ import { removedMembersOf } from './membership/removed-members.ts';
 import { Outbox } from './output.ts';
 import { type DurableState, inTerm, Persistence } from './persistence.ts';
 import type { RaftSettings } from './settings.ts';
-import type { Follower, RaftState } from './state.ts';
+import type { Follower, NodeConditions, RaftState } from './state.ts';
 
 export interface RaftOptions {
   readonly id: ServerId;
@@ -17,8 +17,8 @@ export interface RaftOptions {
   readonly address: string;
   /** The ID of this node's data directory. Omit it to behave like 0.4 and earlier, which have none. */
   readonly directoryId?: string | undefined;
-  /** Whether a node that started with an empty disk knows that it can hold the data. True by default. */
-  readonly isAdmitted?: () => boolean;
+  /** By default, the node is admitted and fit to lead, with priority 0. */
+  readonly conditions?: Partial<NodeConditions>;
   readonly settings: RaftSettings;
   readonly random: Random;
   /** The highest cluster version that this build supports. */
@@ -27,6 +27,8 @@ export interface RaftOptions {
   readonly durable: DurableState;
   readonly now: number;
 }
+
+const defaultConditions = { isAdmitted: true, isDrained: false, isDiverged: false, priority: 0 };
 
 /** Returns the state at startup: a follower with no leader, and with the commit index recorded on disk. */
 export function initialState(options: RaftOptions): RaftState {
@@ -47,7 +49,7 @@ export function initialState(options: RaftOptions): RaftState {
     id,
     address,
     directoryId,
-    isAdmitted: options.isAdmitted ?? (() => true),
+    conditions: { ...defaultConditions, ...options.conditions },
     isReplaced: false,
     ownAddresses: new Set([address]),
     addressInRequest: undefined,
@@ -72,6 +74,9 @@ export function initialState(options: RaftOptions): RaftState {
     slowWritesMs: 0,
     catchUp: { logBytesMax: 0, waitMs: 0, waitingSince: undefined, cooldownUntil: 0 },
     lastYield: undefined,
+    handedOverAt: Number.NEGATIVE_INFINITY,
+    priorityHandovers: 0,
+    heldTerm: undefined,
     snapshot: durable.snapshot,
     restore: undefined,
     caughtUp: undefined,

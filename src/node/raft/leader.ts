@@ -1,11 +1,11 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
 import { measureLag } from './freshness.ts';
+import { tickHandover } from './handover.ts';
 import { heartbeatQuorum, tickHeartbeats } from './heartbeat.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
-import { recordDirectories } from './membership/record-directories.ts';
 import { beginReadRound, finishReadRound } from './read-index.ts';
 import { dropRemovedPeers, expireRequests, replicate } from './replication.ts';
 import { stepDown } from './role.ts';
@@ -18,7 +18,6 @@ import { tickProgress } from './yield-leadership.ts';
 export function advanceLeader(state: RaftState, leadership: Leadership): void {
   advanceCommit(state, leadership);
   raiseClusterVersion(state, leadership);
-  recordDirectories(state, leadership);
   finishReadRound(state, leadership);
   const round = beginReadRound(state, leadership);
   if (round !== undefined) {
@@ -38,6 +37,7 @@ export function tickLeader(state: RaftState, leadership: Leadership): void {
   }
   if (hasQuorumContact(state, leadership)) {
     measureLag(state, leadership);
+    tickHandover(state, leadership);
     tickHeartbeats(state, leadership);
     tickTransfer(state, leadership);
     if (state.role === leadership) tickProgress(state, leadership);

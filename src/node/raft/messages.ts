@@ -73,6 +73,8 @@ export interface AppendEntries extends Envelope {
   readonly paceMs?: number | undefined;
   /** mokv heartbeats only: the longest election timeout of any member, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
+  /** mokv heartbeats only: the leader's count of recent handovers for priority (handover.ts). */
+  readonly priorityHandovers?: number | undefined;
   /**
    * The leader's maximum entries per request, if the leader runs hashicorp/raft. That library always sends full batches
    * when it can, so a request with fewer entries marks the end of its log. Set by the receiving transport and never
@@ -100,6 +102,10 @@ export interface AppendEntriesResponse extends Response {
   readonly isReceiving?: boolean | undefined;
   /** mokv heartbeat responses only: the voters that recently requested a pre-vote from the follower. */
   readonly candidates?: readonly ServerId[] | undefined;
+  /** mokv heartbeat responses only: how fit the follower is to lead (ranking.ts). Unset in 0.5 and earlier. */
+  readonly isDrained?: boolean | undefined;
+  readonly isUnfit?: boolean | undefined;
+  readonly priority?: number | undefined;
 }
 
 export interface RequestVote extends Envelope {
@@ -151,6 +157,9 @@ export interface InstallSnapshotResponse extends Response {
 /** Raft thesis §3.10: the receiver campaigns immediately. */
 export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
+  /** An operator asked for this transfer. */
+  readonly isManual?: boolean | undefined;
+  readonly priorityHandovers?: number | undefined;
 }
 
 export interface TimeoutNowResponse extends Response {

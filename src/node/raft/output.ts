@@ -96,8 +96,8 @@ export type RaftEvent =
   | { readonly type: 'removed'; readonly peer: ServerId }
   /** Another data directory has replaced this node's. The node must stop. */
   | { readonly type: 'replaced'; readonly by: DirectoryRecord }
-  /** This leader has proposed a new data directory for a peer, in place of the recorded one. */
-  | { readonly type: 'peerReplaced'; readonly peer: ServerId }
+  /** This leader has started to transfer leadership to a better voter (handover.ts). */
+  | { readonly type: 'handingOver'; readonly peer: ServerId; readonly cause: string }
   /** An invalid message was rejected without changing any state. */
   | { readonly type: 'messageRefused'; readonly peer: ServerId; readonly reason: string };
 
@@ -115,6 +115,9 @@ export type RaftRejection =
   /** Another configuration change is not committed yet, or this term has committed nothing yet. */
   | { readonly type: 'changeInProgress' }
   | { readonly type: 'invalidChange'; readonly reason: string };
+
+export type TransferResult =
+  RaftRejection | { readonly type: 'transferring'; readonly target: ServerId };
 
 export interface Proposed {
   readonly type: 'proposed';

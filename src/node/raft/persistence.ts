@@ -28,6 +28,7 @@ export class Persistence {
   readonly log: Log;
   #hardState: HardState;
   #hardStateSequence: WriteSequence = 0;
+  #clearBlankSequence: WriteSequence = 0;
   #nextSequence: WriteSequence = 1;
   #writtenSequence: WriteSequence = 0;
   #durableIndex: number;
@@ -37,7 +38,7 @@ export class Persistence {
   #pending: Pending = {};
 
   constructor(hardState: HardState, log: Log) {
-    this.#hardState = hardState.term === 0 ? { ...hardState, blank: true } : hardState;
+    this.#hardState = startsBlank(hardState) ? { ...hardState, blank: true } : hardState;
     this.log = log;
     this.#durableIndex = log.lastIndex;
     this.#submittedIndex = log.lastIndex;
@@ -122,6 +123,12 @@ export class Persistence {
   clearBlank(): void {
     const { blank: _, ...hardState } = this.#hardState;
     this.#replaceHardState(hardState);
+    this.#clearBlankSequence = this.#hardStateSequence;
+  }
+
+  /** Whether `clearBlank` was called, but the node would still be blank after a crash. */
+  get isClearingBlank(): boolean {
+    return !this.isDurable(this.#clearBlankSequence);
   }
 
   /**
@@ -234,6 +241,11 @@ export interface HardState {
    * bootstrapped the cluster alone.
    */
   readonly cluster?: ClusterIdentity;
+}
+
+/** Whether a node that starts from this hard state is blank (membership/blank.ts). */
+export function startsBlank({ term, blank }: HardState): boolean {
+  return term === 0 || blank === true;
 }
 
 /** Returns the hard state at the start of a newer term, in which the node has not voted. */

@@ -74,6 +74,12 @@ export interface Progress {
   unapplied: number;
   /** The voters that recently requested a pre-vote from the peer. */
   candidates: readonly ServerId[] | undefined;
+  /** How fit the peer last reported to be to lead (ranking.ts). */
+  isDrained: boolean;
+  isUnfit: boolean;
+  priority: number;
+  /** Since when the peer has ranked as a healthy voter without interruption. */
+  healthySince: number | undefined;
   /** The ID of this leader's latest request that the peer accepted. */
   confirmedRpcId: number;
   /** The highest cluster version that the peer supports. Undefined until the peer responds. */
@@ -134,6 +140,10 @@ export function newProgress(
     lag: new Lag(),
     unapplied: 0,
     candidates: undefined,
+    isDrained: false,
+    isUnfit: false,
+    priority: 0,
+    healthySince: undefined,
     confirmedRpcId: 0,
     clusterVersion: undefined,
     isOutdated: false,

@@ -14,7 +14,7 @@ import { bootstrap } from './membership/bootstrap.ts';
 import { appendConfiguration, mayChangeConfiguration } from './membership/change-configuration.ts';
 import { isRaisingVersion } from './membership/cluster.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
-import { checkReplaced } from './membership/directory.ts';
+import { checkReplaced, withDirectoryRecorded } from './membership/directory.ts';
 import {
   type ConfigurationChange,
   configurationAfter,
@@ -23,7 +23,7 @@ import {
 import { changeAddress, onAddressProbed, type ProbeResult } from './membership/relocation.ts';
 import { expulsion, removedMembersAt } from './membership/removed-members.ts';
 import type { InstallSnapshot, RaftMessage } from './messages.ts';
-import type { Leader, Output, Proposed, RaftRejection } from './output.ts';
+import type { Leader, Output, Proposed, RaftRejection, TransferResult } from './output.ts';
 import type { Write } from './persistence.ts';
 import {
   expireForwardedReads,
@@ -40,6 +40,7 @@ import {
   knownCluster,
   knownLeader,
   type Leadership,
+  type NodeConditions,
   type RaftState,
 } from './state.ts';
 import {
@@ -237,7 +238,10 @@ export class Raft {
     if (change.type === 'addNonvoter' && isRaisingVersion(state, leadership)) {
       return { type: 'changeInProgress' };
     }
-    const after = configurationAfter(state.membership.configuration, change);
+    const after =
+      change.type === 'recordDirectory'
+        ? withDirectoryRecorded(state, leadership, change.id)
+        : configurationAfter(state.membership.configuration, change);
     if (after.type !== 'changed') return after;
     const isExpulsion = change.type === 'removeServer' && change.isExpulsion === true;
     const extensions = isExpulsion ? expulsion : noBytes;
@@ -245,15 +249,18 @@ export class Raft {
     return { type: 'proposed', term: state.persistence.term, index };
   }
 
-  /** Transfers leadership to a voter, by default the one with the most up-to-date log. */
-  transferLeadership(
-    target: ServerId | undefined,
-    now: number,
-  ): RaftRejection | { readonly type: 'transferring'; readonly target: ServerId } {
+  /** Transfers leadership to a voter, by default the best one (ranking.ts). */
+  transferLeadership(target: ServerId | undefined, now: number, isManual = false): TransferResult {
     const state = this.#state;
     advanceClock(state, now);
     const leadership = writable(state);
-    return leadership.type === 'leader' ? beginTransfer(state, leadership, target) : leadership;
+    return leadership.type === 'leader'
+      ? beginTransfer(state, leadership, target, isManual)
+      : leadership;
+  }
+
+  setConditions(changed: Partial<NodeConditions>): void {
+    this.#state.conditions = { ...this.#state.conditions, ...changed };
   }
 
   /**

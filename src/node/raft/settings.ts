@@ -22,6 +22,8 @@ export interface RaftSettings {
   readonly uncommittedBytesMax: number;
   /** The log's memory limit (compaction.ts). */
   readonly logBytesMax: number;
+  /** How long a voter must be healthy before it gets the leadership for its priority (handover.ts). */
+  readonly priorityWaitMs: number;
   /** Enables the pre-vote phase of elections. Must be false if any voter runs hashicorp/raft older than 1.7. */
   readonly preVote: boolean;
 }
@@ -38,6 +40,7 @@ export const defaultRaftSettings: RaftSettings = {
   trailingBytesMax: 16 * 1024 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   logBytesMax: Number.POSITIVE_INFINITY,
+  priorityWaitMs: 30_000,
   preVote: true,
 };
 

@@ -24,7 +24,7 @@ export interface RaftState {
   readonly id: ServerId;
   address: string;
   readonly directoryId: string | undefined;
-  readonly isAdmitted: () => boolean;
+  conditions: NodeConditions;
   /** Set once this node has reported that its data directory was replaced (membership/directory.ts). */
   isReplaced: boolean;
   /**
@@ -93,6 +93,12 @@ export interface RaftState {
   lastYield:
     | { readonly at: number; readonly term: number; readonly peerWriteMs: number }
     | undefined;
+  /** When this node last began a handover of its own accord (handover.ts). */
+  handedOverAt: number;
+  /** Handovers for priority since a leadership last lasted. Followers copy the leader's count, so any can continue it. */
+  priorityHandovers: number;
+  /** The term for which an operator chose this node as the leader. Priorities do not move the leadership during it. */
+  heldTerm: number | undefined;
   /** When this process started. */
   readonly startedAt: number;
   /** The current time in monotonic milliseconds, as of the latest tick or other input. */
@@ -120,6 +126,16 @@ export interface RaftState {
   readonly reportedClusters: Set<string>;
   /** The next request ID. Starts at a random value so that IDs are not reused after a restart. */
   nextRpcId: number;
+}
+
+/** What Raft needs to know about the rest of the node. */
+export interface NodeConditions {
+  /** Whether a node that started with an empty disk knows that it can hold the data. */
+  readonly isAdmitted: boolean;
+  readonly isDrained: boolean;
+  readonly isDiverged: boolean;
+  /** The `leader-priority` setting. */
+  readonly priority: number;
 }
 
 /**
@@ -227,6 +243,7 @@ export interface ReadRound {
 
 export interface Transfer {
   readonly target: Leader;
+  readonly isManual: boolean;
   readonly startedAt: number;
   /** The highest quorum write latency seen since the transfer began. */
   paceMs: number;

@@ -1,12 +1,15 @@
 import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
-import { commitBound, isReplicationStalled, isWithinLagLimit } from './freshness.ts';
+import { commitBound, isReplicationStalled, isResponsive, isWithinLagLimit } from './freshness.ts';
 import { isBlank } from './membership/blank.ts';
+import { mayChangeConfiguration } from './membership/change-configuration.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
+import { unrecordedServers } from './membership/directory.ts';
 import { quorumContactAt } from './membership/quorum.ts';
 import { addressToProbe } from './membership/relocation.ts';
 import type { Leader, ProgressState, RoleName } from './output.ts';
 import type { WriteTimes } from './persistence.ts';
 import type { Progress } from './progress.ts';
+import { successorIfDrained } from './ranking.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
 import { hasSlowDisk } from './yield-leadership.ts';
 
@@ -29,6 +32,9 @@ export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
     paceMs: state.paceMs,
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
     isTransferring: role.type === 'leader' && role.transfer !== undefined,
+    ...(role.type === 'leader'
+      ? leaderFields(state, role)
+      : { acceptsChange: false, unrecorded: [] }),
     isBlank: isBlank(state),
     isRemoved: isRemovedMember(state),
     expelled: state.expelled,
@@ -60,6 +66,15 @@ export function computeFreshness(state: RaftState, now: number): LocalFreshness 
   };
 }
 
+function leaderFields(state: RaftState, leadership: Leadership) {
+  const isReady = leadership.transfer === undefined && state.appliedIndex >= leadership.startIndex;
+  return {
+    acceptsChange: isReady && mayChangeConfiguration(state, leadership),
+    unrecorded: unrecordedServers(state, leadership),
+    successorIfDrained: successorIfDrained(state, leadership),
+  };
+}
+
 function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: number): number {
   return commitIndex === log.lastIndex ? 0 : now - role.committedAt;
 }
@@ -78,6 +93,8 @@ function buildPeerStatus(state: RaftState, peer: Progress, now: number): PeerSta
     inflight: peer.inflight.length,
     lastContactMs,
     acceptsHeartbeats: peer.acceptsHeartbeats,
+    isResponsive: isResponsive(state, peer),
+    isBlank: peer.isBlank,
     lagMs,
     isCurrent: isWithinLagLimit(state, lagMs),
     writingMs: peer.writingMs,
@@ -139,6 +156,12 @@ export interface RaftStatus extends LocalFreshness {
   readonly uncommittedMs: number;
   /** Whether a leadership transfer is in progress. */
   readonly isTransferring: boolean;
+  /** Whether this node leads, has applied its predecessors' entries, and would accept a configuration change now. */
+  readonly acceptsChange: boolean;
+  /** On the leader, the servers that run on a data directory that is yet to be recorded (membership/directory.ts). */
+  readonly unrecorded: readonly ServerId[];
+  /** On the leader, a healthy, undrained voter that could take over. */
+  readonly successorIfDrained?: ServerId | undefined;
   /** The effective election timeout: the longest known timeout of any member. */
   readonly electionTimeoutMs: number;
   /** The node started with an empty disk, and its votes and acknowledgments do not count yet. */
@@ -179,6 +202,10 @@ export interface PeerStatus extends NodeFreshness {
   readonly lastContactMs: number | undefined;
   /** Whether the last heartbeat succeeded. A peer that started with an empty disk rejects heartbeats. */
   readonly acceptsHeartbeats: boolean;
+  /** Whether the peer would count toward a quorum now. */
+  readonly isResponsive: boolean;
+  /** Whether the peer reports that it started with an empty disk. Nodes of 0.4 and earlier never do. */
+  readonly isBlank: boolean;
   /** The last reported elapsed time of the peer's in-flight disk write, or 0 if there is none. */
   readonly writingMs: number;
   /**

@@ -1,10 +1,10 @@
 import { invariant } from '../../shared/invariant.ts';
 import { mayCampaign, requestVotes } from './election.ts';
-import { diskMs, isResponsive } from './freshness.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
+import { invalidChange } from './membership/membership.ts';
 import type { TimeoutNow } from './messages.ts';
-import type { RaftRejection } from './output.ts';
-import type { Progress } from './progress.ts';
+import type { TransferResult } from './output.ts';
+import { rankVoters, transferMs } from './ranking.ts';
 import { responseEnvelope } from './responses.ts';
 import { stepDown } from './role.ts';
 import { type Leadership, type RaftState, requestEnvelope } from './state.ts';
@@ -14,25 +14,32 @@ const shutdownCause = 'it stops';
 
 /**
  * Starts a leadership transfer (Raft thesis §3.10). The leader stops accepting entries, and the target catches up and
- * then campaigns immediately. The old leader resumes if there is no new leader within an election timeout plus the two
- * disk writes that the target may need to catch up.
+ * then campaigns immediately. The old leader resumes if there is no new leader within `transferMs`.
  */
 export function beginTransfer(
   state: RaftState,
   leadership: Leadership,
   wanted: ServerId | undefined,
-): RaftRejection | { readonly type: 'transferring'; readonly target: ServerId } {
+  isManual = false,
+): TransferResult {
   if (leadership.transfer !== undefined) return { type: 'transferring' };
-  const target = wanted ?? bestTarget(state, leadership);
-  if (target === undefined) return invalid('there is no other voter');
-  if (target === state.id) return invalid(`${target} is already the leader`);
+  const target = wanted ?? rankVoters(state, leadership)[0]?.peer.id;
+  if (target === undefined) return invalidChange('there is no other voter');
+  if (target === state.id) return invalidChange(`${target} is already the leader`);
   const { configuration } = state.membership;
   const server = serverOf(configuration, target);
   if (server === undefined || !isVoter(configuration, target)) {
-    return invalid(`${target} is not a voter`);
+    return invalidChange(`${target} is not a voter`);
   }
   const { now: startedAt, paceMs } = state;
-  leadership.transfer = { target: server, startedAt, paceMs, cause: undefined, rpcId: undefined };
+  leadership.transfer = {
+    target: server,
+    isManual,
+    startedAt,
+    paceMs,
+    cause: undefined,
+    rpcId: undefined,
+  };
   return { type: 'transferring', target };
 }
 
@@ -74,7 +81,13 @@ export function continueTransfer(state: RaftState, leadership: Leadership): void
   if (matchIndex < state.log.lastIndex) return;
   const request = requestEnvelope(state, transfer.target);
   transfer.rpcId = request.rpcId;
-  state.outbox.send({ ...request, type: 'timeoutNow' });
+  const { priorityHandovers } = state;
+  state.outbox.send({
+    ...request,
+    type: 'timeoutNow',
+    isManual: transfer.isManual,
+    priorityHandovers,
+  });
 }
 
 export function tickTransfer(state: RaftState, leadership: Leadership): void {
@@ -83,8 +96,7 @@ export function tickTransfer(state: RaftState, leadership: Leadership): void {
   // Extend the deadline if the measured disk latency rises. After an idle period there is no recent measurement, so
   // slow disks may become apparent only during the transfer.
   transfer.paceMs = Math.max(transfer.paceMs, state.paceMs);
-  if (state.now < transfer.startedAt + state.settings.electionTimeoutMs + 2 * transfer.paceMs)
-    return;
+  if (state.now < transfer.startedAt + transferMs(state, transfer.paceMs)) return;
   leadership.transfer = undefined;
   const cause = transfer.cause ?? (state.isRetiring ? shutdownCause : undefined);
   if (cause !== undefined) stepDown(state, cause);
@@ -109,28 +121,6 @@ export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
   if (lastLeader?.term !== persistence.term || lastLeader.address !== request.fromAddress) return;
   if (!mayCampaign(state)) return;
   requestVotes(state, `${request.from} hands leadership over`, { leadershipTransfer: true });
-}
-
-/**
- * Returns the voter with the highest matchIndex, breaking ties by disk speed. Unresponsive voters rank last, even if
- * their logs are equally complete.
- */
-function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefined {
-  const voters = [...leadership.peers.values()].filter((peer) =>
-    isVoter(state.membership.configuration, peer.id),
-  );
-  const rank = (peer: Progress): number => Number(isResponsive(state, peer));
-  const slowness = (peer: Progress): number =>
-    Math.floor(diskMs(peer) / state.settings.heartbeatIntervalMs);
-  const [best] = voters.sort(
-    (one, other) =>
-      rank(other) - rank(one) ||
-      other.matchIndex - one.matchIndex ||
-      slowness(one) - slowness(other),
-  );
-  return best?.id;
-}
-
-function invalid(reason: string): RaftRejection {
-  return { type: 'invalidChange', reason };
+  state.priorityHandovers = request.priorityHandovers ?? 0;
+  if (request.isManual) state.heldTerm = persistence.term;
 }

@@ -3,6 +3,7 @@ import { diskMs, isReplicationStalled, isResponsive, isSilent, stallMs } from '.
 import type { ServerId } from './membership/configuration.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { Progress } from './progress.ts';
+import { slowWriteMs } from './ranking.ts';
 import { stepDown } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { transferOrStepDown } from './transfer.ts';
@@ -20,8 +21,6 @@ const limits = {
    * format), and the factor adds a margin for jitter.
    */
   singleWriteFactor: 10,
-  /** A disk write is considered slow if it takes at least this fraction of the election timeout. */
-  slowWriteTimeouts: 0.5,
   /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
   /** Cooldown, in election timeouts, before a re-elected leader may step down again because of stalled replication. */
@@ -157,7 +156,7 @@ function hasRequestedPreVote(peers: readonly Progress[], voter: ServerId): boole
  */
 export function recordWriteLatency(state: RaftState): void {
   const { lastWriteMs: ms } = state.persistence.writeTimes(state.now);
-  const isSlow = ms >= limits.slowWriteTimeouts * state.settings.electionTimeoutMs;
+  const isSlow = ms >= slowWriteMs(state);
   state.slowWritesMs = isSlow ? state.slowWritesMs + ms : 0;
 }
 

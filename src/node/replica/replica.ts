@@ -7,8 +7,9 @@ import { type Configuration, type ServerId, serverOf } from '../raft/membership/
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { ProbeResult } from '../raft/membership/relocation.ts';
 import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
-import type { Leader, Output, Proposed, RaftRejection } from '../raft/output.ts';
+import type { Leader, Output, Proposed, RaftRejection, TransferResult } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
+import type { NodeConditions } from '../raft/state.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
 import { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
@@ -238,9 +239,8 @@ export class Replica {
 
   /** Bootstraps a cluster with this configuration, unless this node already has data or a leader. */
   bootstrap(configuration: Configuration): boolean {
-    const isBootstrapped = this.#raft.bootstrap(configuration, this.#ports.now());
     this.#wake();
-    return isBootstrapped;
+    return this.#raft.bootstrap(configuration, this.#ports.now());
   }
 
   /**
@@ -252,9 +252,8 @@ export class Replica {
   }
 
   changeConfiguration(change: ConfigurationChange): Proposed | RaftRejection {
-    const result = this.#raft.changeConfiguration(change, this.#ports.now());
     this.#wake();
-    return result;
+    return this.#raft.changeConfiguration(change, this.#ports.now());
   }
 
   /** Whether the log has entries that a joining Go mökv node could not read. */
@@ -289,10 +288,13 @@ export class Replica {
   }
 
   /** Starts a leadership transfer. Check `status()` for the result. */
-  transferLeadership(target: ServerId | undefined): ReturnType<Raft['transferLeadership']> {
-    const result = this.#raft.transferLeadership(target, this.#ports.now());
+  transferLeadership(target: ServerId | undefined, isManual = false): TransferResult {
     this.#wake();
-    return result;
+    return this.#raft.transferLeadership(target, this.#ports.now(), isManual);
+  }
+
+  setConditions(changed: Partial<NodeConditions>): void {
+    this.#raft.setConditions(changed);
   }
 
   /**
@@ -301,9 +303,8 @@ export class Replica {
    */
   retire(): boolean {
     if (this.#stopped) return false;
-    const isTransferring = this.#raft.retire(this.#ports.now());
     this.#wake();
-    return isTransferring;
+    return this.#raft.retire(this.#ports.now());
   }
 
   /** Whether any client is still waiting for a command's result. */

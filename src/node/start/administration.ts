@@ -3,30 +3,17 @@ import { formatHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { logLevels } from '../observability/logger.ts';
-import { votersOf } from '../raft/membership/configuration.ts';
-import { Interval } from '../runtime/interval.ts';
 import { certificateInfos } from '../security/tls/certificate-reports.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { fromCallback } from './local-node.ts';
 import type { NodeParts } from './node-parts.ts';
 
-const limits = {
-  drainPollMs: 250,
-} as const;
-
 /** Implements the admin operations on this node. */
 export class Administration implements NodeAdministration {
   readonly #parts: NodeParts;
-  readonly #timer: Interval;
-  #isTransferring = false;
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
-    this.#timer = new Interval(() => void this.#enforceDrain(), limits.drainPollMs).unref();
-  }
-
-  close(): void {
-    this.#timer.close();
   }
 
   get logLevel(): string {
@@ -34,9 +21,11 @@ export class Administration implements NodeAdministration {
   }
 
   async drain(drained: boolean): Promise<void> {
-    const { config, journal, readiness } = this.#parts;
-    if (drained && this.#isLeaderWithPeers())
-      await this.#parts.membership.transferLeadership(undefined);
+    const { config, journal, readiness, replica, membership } = this.#parts;
+    // Raft would hand over by itself, but the caller expects that to be over when the call returns.
+    const successor = drained ? replica.status().successorIfDrained : undefined;
+    if (successor !== undefined) await membership.transferLeadership(successor);
+    replica.setConditions({ isDrained: drained });
     readiness.drain(drained);
     journal.record({ code: drained ? 'drained' : 'undrained', node: config.nodeName });
   }
@@ -81,20 +70,5 @@ export class Administration implements NodeAdministration {
 
   logLines(count: number): readonly string[] {
     return this.#parts.logger.lines(count);
-  }
-
-  /** Transfers leadership away again if this node was elected while drained. */
-  async #enforceDrain(): Promise<void> {
-    if (this.#isTransferring || !this.#parts.readiness.isDrained || !this.#isLeaderWithPeers())
-      return;
-    this.#isTransferring = true;
-    // Fails if a transfer is in progress or there is no eligible target. The next poll retries.
-    await this.#parts.membership.transferLeadership(undefined).catch(() => undefined);
-    this.#isTransferring = false;
-  }
-
-  #isLeaderWithPeers(): boolean {
-    const { role, configuration } = this.#parts.replica.status();
-    return role === 'leader' && votersOf(configuration).length > 1;
   }
 }

@@ -5,17 +5,15 @@ import type { Replica } from '../replica/replica.ts';
 import { asidePath } from '../storage/set-aside.ts';
 import type { BaseParts } from './node-parts.ts';
 
-/** Stops the node if the cluster expects other data under its name, and audits the replacement of a peer's data. */
+/** Stops the node if the cluster expects other data under its name. */
 export function identityHandlers(
   base: BaseParts,
   replica: () => Replica,
-): Pick<ReplicaObserverOptions, 'onClaimed' | 'onReplaced' | 'onPeerReplaced'> {
+): Pick<ReplicaObserverOptions, 'onClaimed' | 'onReplaced'> {
   return {
     onClaimed: (event) =>
       hasBootstrapConfiguration(replica()) && base.onFailure(duplicateBootstrapError(base, event)),
     onReplaced: (by) => base.onFailure(replacedError(base, by)),
-    onPeerReplaced: (member) =>
-      base.audit.recordNodeAction('ReplaceMember', { member, reason: 'new data directory' }),
   };
 }
 

@@ -69,7 +69,7 @@ export function serversOf({ snapshot, entries }: DurableState): readonly Server[
 async function open({ config, onFailure }: OpenDataOptions): Promise<OpenedData> {
   const opened = await openStorage({ dir: config.dataDir, nodeId: config.nodeName, onFailure });
   try {
-    return { ...opened, directoryId: await opened.storage.directoryId() };
+    return { ...opened, directoryId: await opened.storage.directoryId(opened.durable.hardState) };
   } catch (error) {
     await opened.storage.close();
     throw error;

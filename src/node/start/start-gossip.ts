@@ -17,7 +17,8 @@ import {
 } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
 import { encodeMemoryTag, trackMemberMemory } from '../membership/member-memory.ts';
-import { buildGossipTags, MembershipReconciler } from '../membership/reconciler.ts';
+import { buildGossipTags } from '../membership/own-tags.ts';
+import { MembershipReconciler } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
@@ -48,10 +49,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   const raft = () => replica.status();
   const status = raft();
   const isFounder = config.founders.includes(id);
-  const { exemption } = parts.admission;
-  // A node that stopped while catching up asks again, so that the leader still promotes it.
-  const isJoining = status.isBlank || exemption === 'new';
-  const joinToken = isJoining ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
+  const joinToken = status.isBlank ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
   const tags = {
     clientAddress: clientAddress === rpcAddress ? undefined : clientAddress,
     rpcAddress,
@@ -59,7 +57,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
-    memory: encodeMemoryTag(config, parts.node.quota.own, exemption),
+    memory: encodeMemoryTag(config, parts.node.quota.own, parts.admission.exemption),
     backupSettings: formatSettingsTag(
       (key) => parts.configuration[key] !== configKeys[key].default,
     ),

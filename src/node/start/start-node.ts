@@ -159,7 +159,6 @@ async function startParts(
   await startJoinChecks(shutdown, parts);
   const statistics = startObserving(shutdown, parts);
   const administration = new Administration(parts);
-  shutdown.add(() => administration.close());
   journal.record({ code: 'started', node: id, build: buildText() });
   const backups = await openBackups(parts);
   const budget = new StopBudget(replica);
@@ -231,7 +230,7 @@ async function openBase(
   const spools = new Spools(config.dataDir, options.reserve);
   const base = { ...audited, spools, storage, authorization, certificates, revocations, gossip };
   const loggedTrust = readLoggedTrust(durable.entries);
-  const admission = await Admission.open(base, durable);
+  const admission = new Admission(base, durable);
   const managed = new ManagedNode(base);
   const changes = new ChangeFeed();
   return { base: { ...base, directoryId, loggedTrust, admission, managed, changes }, durable };
@@ -398,7 +397,7 @@ function createRaft({ config, durable, directoryId, admission }: ReplicaParts): 
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
     directoryId,
-    isAdmitted: () => !admission.isPending,
+    conditions: { isAdmitted: !admission.isPending, priority: config.leaderPriority },
     settings: withElectionTimeout(
       withLogBytes(defaultRaftSettings, config.memory.floors.log),
       config.electionTimeoutMs,

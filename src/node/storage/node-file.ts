@@ -62,10 +62,10 @@ export async function writeNodeFile(path: string, nodeId: string): Promise<void>
   });
 }
 
-/** Returns the directory's ID, and first assigns one if the directory is from 0.4 and earlier. */
-export async function ensureDirectoryId(path: string): Promise<string> {
+/** Returns the directory's ID, and first assigns one if `isNew` or the directory is from 0.4 and earlier. */
+export async function ensureDirectoryId(path: string, isNew: boolean): Promise<string> {
   const fields = await requireFields(path);
-  if (fields.directoryId !== undefined) return fields.directoryId;
+  if (fields.directoryId !== undefined && !isNew) return fields.directoryId;
   const directoryId = newDirectoryId();
   await writeFields(path, { ...fields, directoryId });
   return directoryId;

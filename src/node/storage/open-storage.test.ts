@@ -50,12 +50,27 @@ describe('the data directory', () => {
     }
   });
 
+  it.each([{ term: 0 }, { term: 3, blank: true as const }])(
+    'gets a new ID at each start until it has caught up: %j',
+    async (fields) => {
+      const dir = await nodeWithLog();
+      const storedId = async () =>
+        JSON.parse(await readFile(join(dir, 'node.json'), 'utf8')).directoryId;
+      const before = await storedId();
+      const { storage, durable } = await openNode(dir);
+      const id = await storage.directoryId({ ...durable.hardState, ...fields });
+      await storage.close();
+      expect(id).not.toBe(before);
+      expect(await storedId()).toBe(id);
+    },
+  );
+
   it('keeps its ID, and gets one from a starting node if an older release created it', async () => {
     const dir = await nodeWithLog();
     const path = join(dir, 'node.json');
     const idOf = async () => {
-      const { storage } = await openNode(dir);
-      return storage.directoryId().finally(() => storage.close());
+      const { storage, durable } = await openNode(dir);
+      return storage.directoryId(durable.hardState).finally(() => storage.close());
     };
     const { directoryId: first, ...older } = JSON.parse(await readFile(path, 'utf8'));
     expect(await idOf()).toBe(first);

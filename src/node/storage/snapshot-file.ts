@@ -44,7 +44,11 @@ function decodeHeader(bytes: Buffer): SnapshotMeta | undefined {
   if (crc32(bytes.subarray(0, bodyEnd)) !== bytes.readUInt32BE(bodyEnd)) return undefined;
   if (bytes.readUInt32BE(8) !== snapshotVersion) return undefined;
   const stored: StoredMeta = JSON.parse(bytes.toString('utf8', headerPrefixBytes, bodyEnd));
-  const { former: removed, ...meta } = stored;
+  const { former: removed, configuration, ...rest } = stored;
+  const servers = configuration.servers.map(({ isReturning, ...server }) =>
+    isReturning ? { ...server, isStaging: isReturning } : server,
+  );
+  const meta = { ...rest, configuration: { servers } };
   return removed === undefined ? meta : { ...meta, removed };
 }
 
@@ -93,8 +97,13 @@ const limits = {
   unsyncedBytesMax: 1024 * 1024,
 } as const;
 
-/** The on-disk form of the metadata, in which the `removed` field is named `former`. */
-type StoredMeta = Omit<SnapshotMeta, 'removed'> & { readonly former?: readonly ServerId[] };
+/** The on-disk form of the metadata, in which `removed` is named `former`, and `isStaging` is named `isReturning`. */
+interface StoredMeta extends Omit<SnapshotMeta, 'removed' | 'configuration'> {
+  readonly former?: readonly ServerId[];
+  readonly configuration: { readonly servers: readonly StoredServer[] };
+}
+
+type StoredServer = Omit<Server, 'isStaging'> & { readonly isReturning?: true };
 
 /** Copies only the declared fields, because the object may have extra properties. */
 function storedMeta(meta: SnapshotMeta): StoredMeta {
@@ -110,13 +119,13 @@ function storedMeta(meta: SnapshotMeta): StoredMeta {
   };
 }
 
-function serverFields({ id, address, suffrage, directoryId, isReturning }: Server): Server {
+function serverFields({ id, address, suffrage, directoryId, isStaging }: Server): StoredServer {
   return {
     id,
     address,
     suffrage,
     ...(directoryId === undefined ? {} : { directoryId }),
-    ...(isReturning ? { isReturning } : {}),
+    ...(isStaging ? { isReturning: isStaging } : {}),
   };
 }
 

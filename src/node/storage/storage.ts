@@ -1,7 +1,7 @@
 import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
 import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
-import type { Write } from '../raft/persistence.ts';
+import { type HardState, startsBlank, type Write } from '../raft/persistence.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
 import { FileCheck } from './file-check.ts';
@@ -49,10 +49,15 @@ export class Storage {
     return this.#closed;
   }
 
-  /** Returns the data directory's ID. Only a starting node calls this, so offline commands assign none. */
-  directoryId(): Promise<string> {
+  /**
+   * Returns the data directory's ID. Only a starting node calls this, so offline commands assign none.
+   *
+   * A directory that has never caught up gets a new ID at each start. It may be an image of one that went on to vote,
+   * and would otherwise take that one's record in the log as permission to vote (raft/membership/blank.ts).
+   */
+  directoryId(hardState: HardState): Promise<string> {
     const { node } = this.#files.paths;
-    return ensureDirectoryId(node).catch((error: unknown) =>
+    return ensureDirectoryId(node, startsBlank(hardState)).catch((error: unknown) =>
       Promise.reject(diskError(node, error)),
     );
   }

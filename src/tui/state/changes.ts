@@ -98,7 +98,7 @@ export function revokeLease(id: number): Change {
   return { title, command: `lease revoke ${id}`, previewCommand: `lease show ${id}` };
 }
 
-/** Transfers leadership to this node or, if it is the leader, to the most up-to-date voter. */
+/** Transfers leadership to this node or, if it is the leader, to the best other voter. */
 export function transferLeadership({ id, raft }: NodeRow): Change {
   return raft === 'leader'
     ? { title: `Transfer leadership away from ${id}`, command: 'leader transfer' }

@@ -1,4 +1,5 @@
 import type { ConfigurationChange } from '../../../src/node/raft/membership/membership.ts';
+import type { NodeConditions } from '../../../src/node/raft/state.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
 import { entriesText, peerLines, progressLines, statusLine } from './transcript.ts';
 import { addressOf, type World } from './world.ts';
@@ -88,6 +89,13 @@ export const commands: Readonly<Record<string, Command>> = {
       world.run(id as string, (raft, now) => raft.transferLeadership(target, now)),
     );
   },
+  'transfer-by-hand': (world, id, target) => {
+    world.run(id as string, (raft, now) => raft.transferLeadership(target, now, true));
+  },
+  drain: (world, ...ids) => setConditions(world, ids, { isDrained: true }),
+  undrain: (world, ...ids) => setConditions(world, ids, { isDrained: false }),
+  diverge: (world, ...ids) => setConditions(world, ids, { isDiverged: true }),
+  priority: (world, value, ...ids) => setConditions(world, ids, { priority: Number(value) }),
   retire(world, id) {
     const isHandedOver = world.run(id as string, (raft, now) => raft.retire(now));
     world.lines.push(isHandedOver ? 'transferring' : 'nobody is to take over');
@@ -120,6 +128,10 @@ export const commands: Readonly<Record<string, Command>> = {
     }
   },
 };
+
+function setConditions(world: World, ids: string[], changed: Partial<NodeConditions>): void {
+  for (const id of ids) world.run(id, (raft) => raft.setConditions(changed));
+}
 
 function answer(
   world: World,

@@ -96,8 +96,8 @@ function membersText({ servers }: Configuration): string {
 }
 
 /** A recorded directory stands in for the name. A non-voter is in parentheses, with `^` if it will be promoted again. */
-function memberText({ id, directoryId = id, suffrage, isReturning }: Server): string {
-  return suffrage === 'voter' ? directoryId : `(${directoryId}${isReturning ? '^' : ''})`;
+function memberText({ id, directoryId = id, suffrage, isStaging }: Server): string {
+  return suffrage === 'voter' ? directoryId : `(${directoryId}${isStaging ? '^' : ''})`;
 }
 
 function contentOf(message: RaftMessage): string {
@@ -172,8 +172,8 @@ function eventLine(event: RaftEvent): string {
       return `reports that ${event.peer} follows version ${event.version} and not ${event.needed}`;
     case 'replaced':
       return `stops: directory ${event.by.directoryId} has replaced its own`;
-    case 'peerReplaced':
-      return `replaces the directory of ${event.peer}`;
+    case 'handingOver':
+      return `hands over to ${event.peer}: ${event.cause}`;
     case 'messageRefused':
       return `refuses a message of ${event.peer}: ${event.reason}`;
   }

@@ -1,3 +1,4 @@
+import { nextStep } from '../../../src/node/membership/planner.ts';
 import { entryTypes } from '../../../src/node/raft/entry.ts';
 import type { Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
@@ -301,6 +302,7 @@ export class World {
       hedgeRead(raft, this.#now);
       this.#release(node, raft.takeOutput());
     }
+    if (changeMembership(raft, this.#now)) this.#release(node, raft.takeOutput());
     const write = raft.takeWrite();
     if (write === undefined) return;
     if (!this.#quiet) this.lines.push(writeLine(node.id, write));
@@ -337,6 +339,16 @@ function asSent(message: RaftMessage): RaftMessage {
 function isLarge(message: RaftMessage): boolean {
   if (message.type !== 'appendEntries') return message.type === 'installSnapshot';
   return message.entries.some(({ type }) => type === entryTypes.command);
+}
+
+/** Runs the planner without gossip, so it only records directories and replaces them. Returns whether it had a step. */
+function changeMembership(raft: Raft, now: number): boolean {
+  if (!raft.isLeader) return false;
+  const noGossip = { members: [], invited: [], verified: new Map(), unchangedMs: () => 0 };
+  const view = { ...noGossip, status: raft.status(now), removeDeadAfterMs: undefined };
+  const step = nextStep(view, () => true);
+  if (step === undefined || !('change' in step)) return false;
+  return raft.changeConfiguration(step.change, now).type === 'proposed';
 }
 
 function sendCommit(raft: Raft): void {

@@ -16,7 +16,7 @@ import { Elections } from './elections.ts';
 import { Lags } from './lags.ts';
 import { LogMatching } from './log-matching.ts';
 import { type ConfigurationEntry, LogView } from './log-view.ts';
-import { arrivals, departures } from './message-names.ts';
+import { arrivals, departures, numberOf, signsOfLeader } from './message-names.ts';
 import { ProcessView } from './process-view.ts';
 import { checkRestart } from './restarts.ts';
 import { check } from './violation.ts';
@@ -272,7 +272,10 @@ export class ClusterObserver implements Observer {
       view.adopts(hardState);
     }
     issued.apply({ hardState, resetTo, truncateFrom, entries: [] });
-    for (const entry of entries) this.#entryWritten(view, entry);
+    // A founder that loses this write in a crash may repeat it with other addresses. Nobody has seen it by then.
+    if (issued.lastIndex === 0 && hardState !== undefined && !hardState.blank)
+      issued.apply({ entries });
+    else for (const entry of entries) this.#entryWritten(view, entry);
     issued.apply({ entries: [], compactTo });
     this.#record('write', node, [entries.length, hardState?.term ?? 0]);
   }
@@ -351,13 +354,7 @@ export class ClusterObserver implements Observer {
   #blanknessEnded({ raft }: RunningProcess, view: ProcessView, cause: string): void {
     const { node } = view;
     if (cause === 'its data directory is recorded') {
-      const { configurationIndex } = raft.configurationAt(raft.commitIndex);
-      check(
-        configurationIndex > view.committedAtStart,
-        'I24',
-        () =>
-          `${node} resumed voting based on entry ${configurationIndex}, which is older than its start`,
-      );
+      view.trustsRecord(raft.configurationAt(raft.commitIndex).configurationIndex);
       return;
     }
     this.#hit(cause.startsWith('it is no voter') ? 'blankNodeWasOutsider' : 'blankVoterSawNews');
@@ -367,8 +364,16 @@ export class ClusterObserver implements Observer {
 
   #event(process: RunningProcess, view: ProcessView, event: RaftEvent): void {
     if (event.type === 'blanknessEnded') this.#blanknessEnded(process, view, event.cause);
-    if (event.type === 'peerReplaced') this.#hit('directoryReplaced');
-    if (event.type !== 'roleChanged') return;
+    if (event.type === 'handingOver')
+      this.#hit(process.isDrained ? 'handedOverForDrain' : 'handedOverForPriority');
+    if (event.type === 'roleChanged') this.#roleChanged(process, view, event);
+  }
+
+  #roleChanged(
+    process: RunningProcess,
+    view: ProcessView,
+    event: RaftEvent & { type: 'roleChanged' },
+  ): void {
     const { role, term } = event;
     const { node } = view;
     this.#record(`becomes ${role}`, node, [term, 0]);
@@ -444,21 +449,3 @@ export class ClusterObserver implements Observer {
     trace.record(scheduler.now, kind, node, numbers);
   }
 }
-
-/** Messages that count as leader contact. A leader that steps down measures from the last responses it received. */
-const signsOfLeader: ReadonlySet<RaftMessage['type']> = new Set([
-  'appendEntries',
-  'installSnapshot',
-  'appendEntriesResponse',
-  'installSnapshotResponse',
-]);
-
-function numberOf(id: string): number {
-  const known = numbers.get(id);
-  if (known !== undefined) return known;
-  const number = Number(id.slice(1));
-  numbers.set(id, number);
-  return number;
-}
-
-const numbers = new Map<string, number>();

@@ -30,8 +30,8 @@ export interface Voter {
 export interface Situation {
   readonly voters: number;
   readonly up: readonly Voter[];
-  /** The leader before the faults were injected. */
-  readonly leader: string;
+  /** The leader before the faults were injected, unless it is drained and may hand over at any time. */
+  readonly leader: string | undefined;
   /** Whether any member, voter or not, has a disk that is slow but does not hang. */
   readonly hasSlowMember: boolean;
 }

@@ -20,3 +20,21 @@ function namesWith(sign: string): Readonly<Record<RaftMessage['type'], string>> 
     readIndexResponse: `${sign} readIndexResponse`,
   };
 }
+
+/** Messages that count as leader contact. A leader that steps down measures from the last responses it received. */
+export const signsOfLeader: ReadonlySet<RaftMessage['type']> = new Set([
+  'appendEntries',
+  'installSnapshot',
+  'appendEntriesResponse',
+  'installSnapshotResponse',
+]);
+
+export function numberOf(id: string): number {
+  const known = numbers.get(id);
+  if (known !== undefined) return known;
+  const number = Number(id.slice(1));
+  numbers.set(id, number);
+  return number;
+}
+
+const numbers = new Map<string, number>();

@@ -88,6 +88,15 @@ export class ProcessView {
     );
   }
 
+  /** I24: a node that started with an empty disk votes only because of a configuration that is newer than its start. */
+  trustsRecord(index: number): void {
+    check(
+      index > this.committedAtStart,
+      'I24',
+      () => `${this.node} resumed voting based on entry ${index}, which is older than its start`,
+    );
+  }
+
   readRequested(id: number, floor: number): void {
     this.#reads.set(id, floor);
   }

@@ -14,6 +14,7 @@ export type MachineFault = Exclude<
 
 export interface MachineFaultContext {
   readonly machine: Machine;
+  readonly machines: readonly Machine[];
   readonly world: World;
   readonly watch: ClusterObserver;
   readonly operator: Operator;
@@ -130,14 +131,14 @@ function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
   }
 }
 
-export function drain({ process }: Machine, drained: boolean): void {
+function drain({ process }: Machine, drained: boolean): void {
   if (process === undefined || process.isPaused) return;
-  const work = () => process.membership.administration.drain(drained);
+  const work = async () => process.membership?.administration.drain(drained);
   process.call(work, () => {});
 }
 
 function reimage(fault: Fault & { type: 'reimage' }, context: MachineFaultContext): void {
-  const { machine, operator, world, watch } = context;
+  const { machine, machines, operator, world, watch } = context;
   const { scheduler } = world;
   if (!operator.mayLoseData(machine) || !machine.reimage()) return;
   Object.assign(machine.faults, {
@@ -148,7 +149,7 @@ function reimage(fault: Fault & { type: 'reimage' }, context: MachineFaultContex
     if (context.isOver()) return;
     // A restart in the middle of catching up also leaves an image with a partial log.
     const victim = fault.crashesLeader ? watch.leaderOf()?.machine : machine;
-    world.machines.find((one) => one === victim)?.crash(fault.afterMs);
+    machines.find((one) => one === victim)?.crash(fault.afterMs);
   });
 }
 

@@ -213,7 +213,7 @@ export class Nemesis {
       const lagging = [...peers].sort((a, b) => a.matchIndex - b.matchIndex);
       const candidates = { any: peers, lagging: lagging.slice(0, 1), nonvoter: nonvoters }[to];
       const target = candidates[Math.floor(place * candidates.length)];
-      const answer = process.replica.transferLeadership(target?.id);
+      const answer = process.replica.transferLeadership(target?.id, true);
       world.marks.hit(answer.type === 'transferring' ? 'transferSucceeded' : 'transferRejected');
     });
   }

@@ -2,14 +2,15 @@ import type { Configuration, Server } from '../../../src/node/raft/membership/co
 import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
+import { invariant } from '../../../src/shared/invariant.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import type { Intentions } from '../checkers/membership.ts';
 import { directoryIdOf } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { NodeMembership } from '../machine/node-membership.ts';
 import type { MarkName } from '../marks.ts';
 import type { Rng } from '../rng.ts';
-import type { RunningProcess, World } from '../world.ts';
+import type { RunningProcess, SimMembership, World } from '../world.ts';
 import type { MembershipChange } from './fault.ts';
 
 const limits = {
@@ -28,7 +29,7 @@ interface Command {
   readonly id: string;
   /** The operator waits while this is false. */
   isSafe?(configuration: Configuration): boolean;
-  run(membership: NodeMembership): Promise<unknown>;
+  run(membership: SimMembership): Promise<unknown>;
   /** Called once, when the command has succeeded or the operator has given up. */
   ended?(hasSucceeded: boolean): void;
 }
@@ -55,7 +56,6 @@ export interface OperatorOptions {
 export class Operator implements Intentions {
   readonly invited = new Set<string>();
   readonly overruled = new Set<string>();
-  readonly formerMembers = new Set<string>();
   readonly #options: OperatorOptions;
   readonly #tasks = new Set<Task>();
   readonly #replacing = new Set<string>();
@@ -110,7 +110,7 @@ export class Operator implements Intentions {
       .map(({ configuration }) => configuration);
     // A leader uses a configuration as soon as it has appended it, before it is on any disk.
     const inMemory = machines.map(({ process }) => process?.replica.status().configuration);
-    const known = [...onDisk, ...inMemory].filter((one) => one !== undefined && one.servers.length);
+    const known = [...onDisk, ...inMemory].flatMap((one) => (one?.servers.length ? [one] : []));
     return [...known, this.#configuration()].every((configuration) => {
       const voters = votersOf(configuration).map(({ id }) => id);
       // The leader may promote the machine, or carry out a command, before it has noticed the loss.
@@ -145,7 +145,7 @@ export class Operator implements Intentions {
     for (const machine of this.#options.machines) {
       const { id, condition } = machine;
       if (members.has(id)) this.#knownMembers.add(id);
-      else if (this.#knownMembers.has(id)) this.formerMembers.add(id);
+      else if (this.#knownMembers.has(id)) this.overruled.add(id);
       if (members.has(id) || this.#isProposed(id)) {
         this.#switchOffAt.delete(id);
         // Restart the server if its removal was lost in a leader change or it is being re-added. A sole voter may need
@@ -185,7 +185,7 @@ export class Operator implements Intentions {
     if (machine === undefined) return;
     const { id } = machine;
     machine.start();
-    const run = ({ changes }: NodeMembership) =>
+    const run = ({ changes }: SimMembership) =>
       changes.add({ id, address: machine.address, nonVoter: false });
     this.#ask({ id, run }, 'addedByCommand');
   }
@@ -200,7 +200,7 @@ export class Operator implements Intentions {
     const { id } = machine;
     this.invited.add(id);
     machine.retire();
-    const run = (membership: NodeMembership) => membership.commitTrust({ pendingVoters: [id] });
+    const run = (membership: SimMembership) => membership.commitTrust({ pendingVoters: [id] });
     this.#ask({ id, run, ended: (isListed) => isListed && machine.start() }, 'nodeInvited');
   }
 
@@ -251,17 +251,21 @@ export class Operator implements Intentions {
     const end = (hasSucceeded: boolean): void => {
       if (this.#tasks.delete(task)) task.ended?.(hasSucceeded);
     };
-    if (world.scheduler.now > task.deadlineMs) return end(false);
+    if (world.scheduler.now > task.deadlineMs) {
+      end(false);
+      return;
+    }
     const leader = watch.leaderOf();
-    const membership = leader?.membership;
-    if (membership === undefined || leader.isPaused || task.sentTo === leader) return;
+    if (leader?.membership === undefined || leader.isPaused || task.sentTo === leader) return;
+    const { membership } = leader;
     if (task.isSafe?.(leader.raft.configuration) === false) return;
     task.sentTo = leader;
     leader.call(
       () => task.run(membership),
       (error) => {
         if (task.sentTo === leader) task.sentTo = undefined;
-        const isFinal = error?.code === 'NOT_FOUND' || error?.code === 'INVALID_ARGUMENT';
+        const isFinal =
+          error instanceof MokvError && ['NOT_FOUND', 'INVALID_ARGUMENT'].includes(error.code);
         if (error === undefined || isFinal) end(!isFinal);
       },
     );
@@ -298,7 +302,9 @@ export class Operator implements Intentions {
   }
 
   #machine(id: string): Machine {
-    return this.#options.machines.find((one) => one.id === id);
+    const machine = this.#options.machines.find((one) => one.id === id);
+    invariant(machine !== undefined, `there is no machine ${id}`);
+    return machine;
   }
 
   /** Returns the last committed configuration. */

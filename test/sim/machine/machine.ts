@@ -1,5 +1,6 @@
+import type { NodeConfig } from '../../../src/node/config/node-config.ts';
 import { Admission } from '../../../src/node/membership/admission.ts';
-import type { Write } from '../../../src/node/raft/persistence.ts';
+import type { DurableState, Write } from '../../../src/node/raft/persistence.ts';
 import { loadStore } from '../../../src/node/start/replica-disk.ts';
 import { type OpenedStorage, openStorage } from '../../../src/node/storage/open-storage.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
@@ -9,7 +10,6 @@ import { Directory } from '../system/files.ts';
 import type { Condition, DiskFaults, RunningProcess, Setup, SimMachine, World } from '../world.ts';
 import { Clock } from './clock.ts';
 import { dataDir, directoryIdOf, formatOf, partOf } from './data-directory.ts';
-import { silentLog } from './node-membership.ts';
 import { ProcessSystem } from './process-system.ts';
 import { SimProcess } from './sim-process.ts';
 
@@ -47,7 +47,7 @@ export class Machine implements SimMachine {
     failure: undefined,
   };
   root: Directory;
-  setup: Setup = { bootstrap: false, founders: [], nonVoter: false };
+  setup: Setup = { bootstrap: false, founders: [], nonVoter: false, priority: 0 };
   #address: string;
   #process: SimProcess | undefined;
   /** The simulated OS of the running or starting process. */
@@ -130,9 +130,9 @@ export class Machine implements SimMachine {
     this.#open(async ({ storage, durable }, system) => {
       const store = await loadStore(storage, durable.snapshot);
       const hasId = this.#clusterVersion >= clusterVersions.directories;
-      const directoryId = hasId ? await storage.directoryId() : undefined;
+      const directoryId = hasId ? await storage.directoryId(durable.hardState) : undefined;
       await storage.watchFiles();
-      const admission = await Admission.open(this.#admissionOptions(), durable);
+      const admission = this.#newAdmission(durable);
       const { watch } = this.#world;
       this.#condition = 'up';
       watch.started(this, { durable, store });
@@ -146,18 +146,20 @@ export class Machine implements SimMachine {
     });
   }
 
-  #admissionOptions() {
+  /** The store always fits, so admission only waits for the log and for gossip. */
+  #newAdmission(durable: DurableState): Admission {
     const members = () => this.#process?.membership?.pool.members() ?? [];
-    const memory = { bytes: 2 ** 40, heapBytes: 2 ** 40 };
-    return {
-      config: { dataDir, nodeName: this.id, memory, startJoinAddresses: ['seed'] },
-      gossip: {
-        get knownMembers() {
-          return members();
-        },
+    const memory = { bytes: 2 ** 40, heapBytes: 2 ** 40 } as NodeConfig['memory'];
+    const startJoinAddresses = [{ host: 'seed', port: 8401 }];
+    const config = { nodeName: this.id, memory, startJoinAddresses };
+    const gossip = {
+      withdraw: async () => {},
+      get knownMembers() {
+        return members();
       },
-      log: silentLog,
     };
+    const onFailure = (error: unknown) => this.#world.scheduler.follow(Promise.reject(error));
+    return new Admission({ config, gossip, onFailure }, durable);
   }
 
   /** Opens the stopped node's storage, runs `work` and closes it again, as `mokv data` does. */
@@ -254,7 +256,8 @@ export class Machine implements SimMachine {
     this.startEmpty();
     scheduler.after(forMs, () => {
       if (this.root !== empty || !this.isBlank || !this.isUp) return;
-      this.#swapDisk(volume, downMs);
+      // Another fault may have used the volume in the meantime.
+      this.#swapDisk(this.#shelf.find(({ root }) => root === volume.root) ?? volume, downMs);
       marks.hit('volumeReturned');
     });
   }
@@ -277,6 +280,8 @@ export class Machine implements SimMachine {
     const earlier = this.#shelf.at(-1);
     if (earlier === undefined || this.isOnEarlierDisk) return;
     const real = this.#swapDisk(earlier);
+    // A disk that never caught up replaces the real one, like any empty disk.
+    if (this.isBlank) return;
     this.#realDisk = real;
     this.#world.marks.hit('earlierDiskReturned');
     this.#world.scheduler.after(forMs, () => this.#realDisk === real && this.#bootRealDisk());

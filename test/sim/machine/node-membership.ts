@@ -7,22 +7,31 @@ import {
   startBootstrap,
 } from '../../../src/node/membership/bootstrap.ts';
 import { MemberChanges } from '../../../src/node/membership/member-changes.ts';
-import { buildGossipTags, MembershipReconciler } from '../../../src/node/membership/reconciler.ts';
+import { buildGossipTags } from '../../../src/node/membership/own-tags.ts';
+import { MembershipReconciler } from '../../../src/node/membership/reconciler.ts';
 import type { Readiness } from '../../../src/node/observability/readiness.ts';
 import type { ProbedPeer } from '../../../src/node/replica/transport/probe-peer.ts';
 import { Interval } from '../../../src/node/runtime/interval.ts';
+import type { AccessState } from '../../../src/node/server/administration/subject-changes.ts';
 import { Administration } from '../../../src/node/start/administration.ts';
+import type { NodeParts } from '../../../src/node/start/node-parts.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
-import { parseHostPort } from '../../../src/shared/net/host-port.ts';
+import { type HostPort, parseHostPort } from '../../../src/shared/net/host-port.ts';
 import type { MarkName } from '../marks.ts';
-import type { Pool } from '../network/gossip.ts';
-import type { RunningProcess, World } from '../world.ts';
+import { Pool } from '../network/pool.ts';
+import type { RunningProcess, SimMembership, World } from '../world.ts';
 import { directoryIdOf } from './data-directory.ts';
 
 const limits = { admissionPollMs: 250 } as const;
 
-export const silentLog = { debug() {}, info() {}, warn() {}, error() {} };
+const silentLog = {
+  debug() {},
+  info() {},
+  warn() {},
+  error() {},
+  isLevelEnabled: () => false,
+};
 
 /** The coverage mark for each audit record of an automatic change. */
 const marksOfActions: Readonly<Record<string, MarkName>> = {
@@ -30,14 +39,14 @@ const marksOfActions: Readonly<Record<string, MarkName>> = {
   PromoteMember: 'invitedNodePromoted',
   MoveMember: 'serverMoveNoted',
   RemoveMember: 'nodeRemovedAutomatically',
-  ReplaceMember: 'wipedServerReadded',
+  ReplaceMember: 'directoryReplaced',
 };
 
 /**
  * The production code that decides who votes, wired as in src/node/start: bootstrap, admission, the reconciler and the
  * operator's commands. Only gossip and the probe of a new member are models.
  */
-export class NodeMembership {
+export class NodeMembership implements SimMembership {
   readonly changes: MemberChanges;
   readonly administration: Administration;
   readonly pool: Pool;
@@ -53,29 +62,36 @@ export class NodeMembership {
     const { profile, gossip, marks } = world;
     const raft = () => replica.status();
     const members = () => this.pool.members();
+    const rpc = parseHostPort(address) as HostPort;
     const config = {
       ...setup,
       // A version without cluster IDs has no `founders`.
       founders: process.clusterVersion > clusterVersions.first ? setup.founders : [],
       nodeName: id,
-      advertised: { rpc: parseHostPort(address) },
+      advertised: { rpc, gossip: rpc, clients: rpc },
       electionTimeoutMs: profile.settings.electionTimeoutMs,
     };
     const status = raft();
-    const isJoining = status.isBlank || admission.exemption === 'new';
     const isFounding = config.founders.includes(id) && isBootstrapPending(status);
     const tags = {
       rpcAddress: address,
-      joinToken: isJoining ? `${id}@${world.scheduler.now}` : undefined,
+      joinToken: status.isBlank ? `${id}@${world.scheduler.now}` : undefined,
       nonVoter: setup.nonVoter,
       founding: isFounding ? foundersTag(setup.founders) : undefined,
       clusterId: status.cluster?.id,
       memory: admission.exemption ?? 'ample',
     };
-    this.pool = gossip.join(process, buildGossipTags(tags, []));
+    this.pool = new Pool(id, buildGossipTags(tags, []));
+    gossip.join(process, this.pool);
     this.changes = new MemberChanges(replica, (peer) => this.#probe(peer), members);
     const { pendingVoters } = this.changes;
-    pendingVoters.writer = { commit: (decide) => this.commitTrust(decide().trust) };
+    pendingVoters.writer = {
+      commit: async (decide) => {
+        const decision = decide({ subjects: replica.summary.subjects } as AccessState);
+        await this.commitTrust(decision.trust ?? {});
+        return decision;
+      },
+    };
     new MembershipReconciler({
       id,
       tags,
@@ -85,19 +101,18 @@ export class NodeMembership {
       pendingVoters,
       removeDeadAfterMs: profile.removeDeadAfterMs,
       log: silentLog,
-      audit: { recordNodeAction: (method) => marks.hit(marksOfActions[method]) },
+      audit: { recordNodeAction: (method) => marks.hit(marksOfActions[method] as MarkName) },
     });
     new Interval(() => {
-      admission.update(raft(), replica.summary, node.quota);
+      admission.update(replica, node.quota);
       this.pool.setTag('memory', admission.exemption ?? 'ample');
     }, limits.admissionPollMs);
     startBootstrap({ config, hasNewIdentity: true, replica, members, log: silentLog });
     const journal = { record() {} };
     const parts = { config, journal, readiness, replica, membership: this.changes };
-    this.administration = new Administration(parts);
+    this.administration = new Administration(parts as unknown as NodeParts);
   }
 
-  /** Commits a change to the list of invited nodes. */
   commitTrust(trust: TrustChange): Promise<void> {
     const { replica } = this.#process;
     const { version } = replica.summary.subjects;
@@ -114,12 +129,9 @@ export class NodeMembership {
   async #probe({ id, address }: { id: string; address: string }): Promise<ProbedPeer> {
     const { network, machineAt } = this.#world;
     await delay(2 * network.latencyMs());
-    const from = this.#process.machine.number;
     const machine = machineAt(address);
     const peer = machine?.id === id ? machine.process : undefined;
-    const passes = (to: number) =>
-      network.links.passes(from, to, 1) && network.links.passes(to, from, 1);
-    if (peer === undefined || peer.isPaused || !passes(peer.machine.number))
+    if (peer === undefined || !network.canAsk(this.#process.machine, peer))
       throw new MokvError('UNAVAILABLE', 'the peer did not respond');
     const { isBlank, cluster } = peer.replica.status();
     return {

@@ -80,7 +80,7 @@ export class SimProcess implements RunningProcess {
       id: machine.id,
       address: machine.address,
       directoryId: opened.directoryId,
-      isAdmitted: () => !opened.admission.isPending,
+      conditions: { isAdmitted: !opened.admission.isPending, priority: machine.setup.priority },
       settings: profile.settings,
       random: seededRandom(Math.floor(rng.process.random() * 2 ** 32)),
       clusterVersion: this.clusterVersion,
@@ -132,6 +132,14 @@ export class SimProcess implements RunningProcess {
 
   get hasCaughtUp(): boolean {
     return this.#readiness.hasCaughtUp;
+  }
+
+  get isDrained(): boolean {
+    return this.#readiness.isDrained;
+  }
+
+  get isChosen(): boolean {
+    return this.raft.chosenTerm === this.raft.term;
   }
 
   get isAlive(): boolean {
@@ -326,6 +334,8 @@ class ObservedHub extends WatchHub {
 
 /** The production Raft core, instrumented so that the observer sees its output before the replica acts on it. */
 class ObservedRaft extends Raft {
+  /** The last term that this node entered because of an operator's leadership transfer. */
+  chosenTerm = 0;
   readonly #process: RunningProcess;
   readonly #world: World;
 
@@ -350,7 +360,10 @@ class ObservedRaft extends Raft {
 
   override step(message: RaftMessage, now: number): void {
     this.#world.watch.stepped(this.#process, message);
+    const { term } = this;
     super.step(message, now);
+    if (message.type === 'timeoutNow' && message.isManual && this.term > term)
+      this.chosenTerm = this.term;
     // Skip pre-vote responses, which may carry a term that no node has reached.
     if (isRequest(message) || message.type === 'preVoteResponse') return;
     if (recordsOtherDirectory(this.configuration, message.from, message.directoryId)) return;

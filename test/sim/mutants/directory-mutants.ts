@@ -2,7 +2,7 @@ import { type Mutant, one } from './mutant.ts';
 
 const raft = 'src/node/raft';
 const directory = `${raft}/membership/directory.ts`;
-const recording = `${raft}/membership/record-directories.ts`;
+const planner = 'src/node/membership/planner.ts';
 
 export const directoryMutants: readonly Mutant[] = [
   one('any directory of a member counts, as in 0.4.0', directory, {
@@ -23,9 +23,11 @@ export const directoryMutants: readonly Mutant[] = [
     scenario: 'directory-stale-peer.txt',
   },
   {
-    ...one("a voter's directory is swapped in one entry", recording, {
-      "if (server.suffrage === 'nonvoter') return": 'if (server.suffrage) return',
-    }),
+    name: "a voter's directory is swapped in one entry",
+    patches: [
+      { file: directory, find: "if (server?.suffrage === 'voter' &&", replace: 'if (!server &&' },
+      { file: planner, find: "return suffrage === 'voter' &&", replace: 'return !suffrage &&' },
+    ],
     scenario: 'directory-replaced.txt',
   },
   {

@@ -1,5 +1,6 @@
 import { directoryMutants } from './directory-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
+import { membershipMutants } from './membership-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
 import { watchMutants } from './watch-mutants.ts';
 
@@ -29,6 +30,7 @@ export const mutants: readonly Mutant[] = [
     'if (entries.length < entriesMax) {': 'if (entries.length <= entriesMax) {',
   }),
   ...directoryMutants,
+  ...membershipMutants,
   one('a node on a copied disk votes', `${raft}/membership/relocation.ts`, {
     'ownAddresses.has(address) ? undefined': 'ownAddresses.size >= 0 ? undefined',
   }),

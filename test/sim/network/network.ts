@@ -107,6 +107,12 @@ export class Network implements SimNetwork {
     return false;
   }
 
+  canAsk({ number: from }: SimMachine, { machine, isAlive, isPaused }: RunningProcess): boolean {
+    const { links } = this;
+    const isLinked = links.passes(from, machine.number, 1) && links.passes(machine.number, from, 1);
+    return isLinked && isAlive && !isPaused;
+  }
+
   *#transfers(): Iterable<SnapshotTransfer> {
     for (const peers of this.#peers.values()) {
       for (const { transfer } of peers.values()) {

@@ -12,6 +12,8 @@ export const healthyNodeFields = {
     paceMs: 0,
     uncommittedMs: 0,
     isTransferring: false,
+    acceptsChange: true,
+    unrecorded: [],
   },
   electionTimeoutMs: 1000,
   disk: { writingMs: 0, lastWriteMs: 1, isSlow: false },
@@ -21,6 +23,8 @@ export const healthyNodeFields = {
 export const healthyPeerFields = {
   lagMs: 10,
   isCurrent: true,
+  isResponsive: true,
+  isBlank: false,
   writingMs: 0,
   unreachedMs: 0,
 } as const;

@@ -25,7 +25,7 @@ export const raftConfiguration: fc.Arbitrary<Configuration> = fc
           fc.record({
             id: fc.constant(`node-${id}`),
             ...(id % 2 === 1 && { directoryId: fc.constant(directoryId) }),
-            ...(id % 3 === 1 && { isReturning: fc.constant(true as const) }),
+            ...(id % 3 === 1 && { isStaging: fc.constant(true as const) }),
             address: fc.constant(`10.0.0.${id}:8400`),
             suffrage: fc.constantFrom(
               ...(position === 0 ? (['voter'] as const) : (['voter', 'nonvoter'] as const)),
@@ -106,6 +106,7 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
         entries: [],
         leaderCommit: 0,
         heartbeat: true,
+        priorityHandovers: 1,
         toDirectory,
       }),
       fc.record({
@@ -129,7 +130,12 @@ export const raftRequest: fc.Arbitrary<RaftRequest> = envelope.chain((common) =>
         })),
       }),
       // A TimeoutNow has no term on the wire.
-      fc.constant({ type: 'timeoutNow' as const, term: 0 }),
+      fc.record({
+        type: fc.constant('timeoutNow'),
+        term: fc.constant(0),
+        isManual: fc.constantFrom(true, undefined),
+        priorityHandovers: fc.constantFrom(2, undefined),
+      }),
       fc.record({
         type: fc.constant('readIndex'),
         mayVote: fc.constantFrom(true, undefined),
@@ -173,6 +179,7 @@ function responseWith(
         success: yes,
         noRetryBackoff: also,
         ...(yes && also && { writingMs: 1, lastWriteMs: 2, candidates: ['n2', 'n3'] }),
+        ...(yes && !also && { isDrained: true, isUnfit: true, priority: 100 }),
       };
     case 'requestVote':
       return { ...base, type: 'requestVoteResponse', granted: yes };

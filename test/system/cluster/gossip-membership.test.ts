@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startGossipNode } from '../../../src/node/gossip/gossip-node.ts';
-import { buildGossipTags } from '../../../src/node/membership/reconciler.ts';
+import { buildGossipTags } from '../../../src/node/membership/own-tags.ts';
 import { CapturedLog } from '../../support/captured-log.ts';
 import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startGossipNode } from '../../../src/node/gossip/gossip-node.ts';
-import { buildGossipTags } from '../../../src/node/membership/reconciler.ts';
+import { buildGossipTags } from '../../../src/node/membership/own-tags.ts';
 import { CapturedLog } from '../../support/captured-log.ts';
 import { until } from '../../support/poll.ts';
 import { hasProgram } from '../../support/prerequisites.ts';

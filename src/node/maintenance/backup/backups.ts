@@ -6,7 +6,7 @@ import { version } from '../../../shared/version.ts';
 import type { BackupSettings } from '../../config/node-config.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
-import { isInOtherCluster } from '../../membership/reconcile-steps.ts';
+import { isInOtherCluster } from '../../membership/member-tags.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
-import { isInOtherCluster } from '../../membership/reconcile-steps.ts';
+import { isInOtherCluster } from '../../membership/member-tags.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
 import { type Rpc, unary } from '../../server/grpc/rpc.ts';

@@ -48,7 +48,7 @@ async function clusterOf(names: readonly string[]) {
         pacer: new Pacer(),
         views: new FakeNode().views,
         hasStore: true,
-        transferLeadership: vi.fn(),
+        setConditions: vi.fn(),
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };
       const options = { self: name, dataDir, everyMs, alarms, log, replica };
@@ -104,7 +104,7 @@ it.each([
   await pass(2, { hasWrites });
   expect(alarms()).toEqual([outvoted, outvoted, outvoted]);
   expect(nodes.map(({ comparison }) => comparison.isDiverged)).toEqual([true, false, false]);
-  expect(nodes[0]?.replica.transferLeadership).toHaveBeenCalled();
+  expect(nodes[0]?.replica.setConditions).toHaveBeenLastCalledWith({ isDiverged: true });
   const file = `${nodes[0]?.dataDir}/outvoted`;
   await until('the verdict on disk', async () => (await exists(file)) || undefined);
 });

@@ -6,10 +6,9 @@ import { readSmallText } from '../../../shared/files/small-file.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import type { Store } from '../../kv/store.ts';
 import { treesOf } from '../../kv/store-state.ts';
-import { isInOtherCluster } from '../../membership/reconcile-steps.ts';
+import { isInOtherCluster } from '../../membership/member-tags.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import { votersOf } from '../../raft/membership/configuration.ts';
-import { voterStates } from '../../raft/voter-health.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -47,14 +46,7 @@ export interface ConsistencyCheckOptions {
   readonly log: Logger;
   readonly replica: Pick<
     Replica,
-    | 'store'
-    | 'hasStore'
-    | 'views'
-    | 'pacer'
-    | 'timeMs'
-    | 'clusterId'
-    | 'status'
-    | 'transferLeadership'
+    'store' | 'hasStore' | 'views' | 'pacer' | 'timeMs' | 'clusterId' | 'status' | 'setConditions'
   >;
 }
 
@@ -108,7 +100,7 @@ export class ConsistencyCheck {
     // The marker is obsolete if the node has since been wiped or recovered.
     if (text !== this.#fileText(replica.clusterId)) return rm(this.#path, { force: true });
     this.#verdicts = new Map([[self, { type: 'diverged' }]]);
-    this.#isDiverged = true;
+    this.#setDiverged(true);
     this.#report();
   }
 
@@ -143,7 +135,6 @@ export class ConsistencyCheck {
     if (period !== this.#hashedPeriod && periods % 1 >= 0.5 && replica.hasStore)
       this.#hash(replica.store, period);
     if (this.#own !== undefined) this.#compare(pool, this.#own);
-    if (this.#isDiverged) this.#transferLeadership();
   }
 
   #hash(store: Store, period: number): void {
@@ -202,7 +193,7 @@ export class ConsistencyCheck {
 
   #persistMarker(isDiverged: boolean): void {
     if (isDiverged === this.#isDiverged) return;
-    this.#isDiverged = isDiverged;
+    this.#setDiverged(isDiverged);
     const { replica, log } = this.#options;
     const text = this.#fileText(replica.clusterId);
     this.#writes(() =>
@@ -229,17 +220,10 @@ export class ConsistencyCheck {
     ]);
   }
 
-  /**
-   * Transfers leadership away from a diverged node, which can still be elected since it may have the only complete log.
-   * The successor is random, so that two diverged nodes do not pass leadership back and forth forever.
-   */
-  #transferLeadership(): void {
-    const { replica, self } = this.#options;
-    const status = replica.status();
-    if (status.role !== 'leader') return;
-    const candidates = voterStates(status, self).filter(({ state }) => state === 'healthy');
-    const successor = candidates[Math.floor(Math.random() * candidates.length)];
-    if (successor !== undefined) replica.transferLeadership(successor.id);
+  /** A diverged node can still be elected, since it may have the only complete log, but Raft then hands over. */
+  #setDiverged(isDiverged: boolean): void {
+    this.#isDiverged = isDiverged;
+    this.#options.replica.setConditions({ isDiverged });
   }
 }
 

@@ -7,7 +7,7 @@ import { isLocalAddress, type SeedReport, type SeenMember } from '../../gossip/p
 import { gossipTags } from '../../gossip/tags.ts';
 import { formatEndpoint } from '../../gossip/transport/ip-address.ts';
 import type { Peer } from '../../replica/transport/dial-peer.ts';
-import { hasClusterData } from '../reconcile-steps.ts';
+import { hasClusterData } from '../member-tags.ts';
 import { findSeedProblem, type JoinProblem } from './seed-problems.ts';
 
 export interface JoinFacts {

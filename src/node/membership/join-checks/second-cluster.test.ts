@@ -28,6 +28,8 @@ beforeEach(async () => {
 
 afterEach(() => rm(dataDir, { recursive: true }));
 
+let remedy: string | undefined;
+
 async function start({
   port = 8401,
   servers = ['n2'],
@@ -48,6 +50,7 @@ async function start({
     alarms: {
       set: (_, raised) => {
         alarms = raised.length;
+        remedy = raised[0]?.remedy;
       },
     },
     log: new CapturedLog(),
@@ -123,6 +126,14 @@ it('never stops a recovered node or one with peers', async () => {
   reports = [pair];
   expect(await alarmsOf(await start({ isRecovered: true }))).toBe(1);
   expect(await alarmsOf(await start({ port: 1, servers: ['n2', 'n4'] }))).toBe(0);
+});
+
+it('tells a recovered node to set aside the other cluster first', async () => {
+  reports = [pair];
+  await alarmsOf(await start({ isRecovered: true }));
+  expect(remedy).toMatch(
+    /^if this cluster replaces the other, .* --set-aside (?!own)\w+; otherwise/,
+  );
 });
 
 it('stops a node that ran alone as soon as its seed answers, even after restarts', async () => {

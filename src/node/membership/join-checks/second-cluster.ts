@@ -14,7 +14,7 @@ import type { RaftStatus } from '../../raft/status.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { writeDataFile } from '../../storage/directory.ts';
 import { asidePath } from '../../storage/set-aside.ts';
-import { hasClusterData } from '../reconcile-steps.ts';
+import { hasClusterData } from '../member-tags.ts';
 import { findSeedProblem, isAbsence, type JoinProblem } from './seed-problems.ts';
 
 const cannotJoin =
@@ -157,7 +157,7 @@ export class SecondClusterGuard {
       );
       return {
         reason: `${this.#situation}, so it cannot join the cluster of ${first.name} at ${formatEndpoint(first)}`,
-        hint: this.#hint(),
+        hint: this.#options.isRecovered && id ? this.#recoveredHint(id) : this.#hint(),
         isOutranked: id !== undefined && hasPeer,
       };
     }
@@ -192,6 +192,15 @@ export class SecondClusterGuard {
       tags.get(gossipTags.rpcAddress) === formatHostPort(config.advertised.rpc);
     const id = tags.get(gossipTags.cluster);
     return !isSelf && (id === undefined || id !== raft().cluster?.id);
+  }
+
+  /** After a failover, the other cluster is the obsolete one, so setting this one aside must not be the first advice. */
+  #recoveredHint(other: string): string {
+    const own = this.#options.raft().cluster?.id;
+    return (
+      `if this cluster replaces the other, stop the other's nodes now and restart them with --set-aside ${other}; ` +
+      `otherwise restart this node with --set-aside ${own}, which gives up every write since it was recovered or restored`
+    );
   }
 
   #hint(furtherFix?: string): string {

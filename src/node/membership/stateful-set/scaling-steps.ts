@@ -4,7 +4,7 @@ import { gossipTags } from '../../gossip/tags.ts';
 import { isVoter, type ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import { voterStates } from '../../raft/voter-health.ts';
-import { hasClusterData, joinTokenOf } from '../reconcile-steps.ts';
+import { hasClusterData, joinTokenOf } from '../member-tags.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
 /** This node's view of the cluster. */

@@ -15,8 +15,9 @@ import { relocatedFrom } from './relocation.ts';
  *   read depends on it. It may previously have promised not to follow this leader.
  *
  * A node stays blank, across restarts, until a committed configuration records its data directory. The leader does that
- * only for a non-voter (record-directories.ts). Below the cluster version that records directories, one of these
- * conditions must hold instead:
+ * only for a non-voter (directory.ts). A blank directory gets a new ID at each start, so the record is newer than every
+ * promise made under this name. Below the cluster version that records directories, the node must be admitted, unless
+ * a quorum may depend on it, and one of these conditions must hold:
  *
  * - It is not a voter in the leader's committed configuration. None of its votes count then, and a
  *   leader that later promotes it relies only on its state from that point on.
@@ -48,6 +49,8 @@ export function mayVote(state: RaftState): boolean {
  * vote yet, because it started with an empty disk or at a new address, rejects heartbeats and uncommitted entries.
  */
 export function withholdsSuccess(state: RaftState, request: AppendEntries): boolean {
+  // An accepted heartbeat gets this node promoted, so it must not be blank again after a crash.
+  if (request.heartbeat && state.persistence.isClearingBlank) return true;
   if (mayVote(state)) return false;
   return request.heartbeat || lastIndexOf(request) > request.leaderCommit;
 }
@@ -64,6 +67,7 @@ export function clearBlankIfSafe(state: RaftState, request: AppendEntries): void
       clearBlank(state, 'its data directory is recorded');
     return;
   }
+  if (!state.conditions.isAdmitted && !isVoter(state.membership.configuration, state.id)) return;
   const cause = causeWithoutDirectories(state, request);
   // Check the version last, because that searches the log.
   if (cause !== undefined && (clusterInLog(state)?.version ?? 0) < clusterVersions.directories)

@@ -28,8 +28,11 @@ export interface Server {
   readonly suffrage: Suffrage;
   /** The ID of the server's data directory, once the leader has recorded it (directory.ts). */
   readonly directoryId?: string;
-  /** Set on a voter that was demoted only to replace its data directory, and that the leader will promote again. */
-  readonly isReturning?: true;
+  /**
+   * Set on a non-voter that is meant to vote, and that the leader promotes once it has caught up. It does not affect
+   * quorums, so Go mökv and nodes of 0.4 and earlier may drop it.
+   */
+  readonly isStaging?: true;
 }
 
 /**
@@ -72,7 +75,7 @@ export function findConfigurationError(configuration: Configuration): string | u
   return votersOf(configuration).length === 0 ? 'no voter would remain' : undefined;
 }
 
-/** Encodes a configuration entry. Without directory IDs, the bytes match hashicorp/raft's (raft-wire §4). */
+/** Encodes a configuration entry. Without mokv's two fields, the bytes match hashicorp/raft's (raft-wire §4). */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return encode(wireConfiguration, {
     Servers: configuration.servers.map((server) => ({
@@ -80,7 +83,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
       ID: server.id,
       Suffrage: server.suffrage === 'voter' ? suffrages.voter : suffrages.nonvoter,
       DirectoryID: server.directoryId ?? '',
-      Returning: server.isReturning ?? false,
+      Returning: server.isStaging ?? false,
     })),
   });
 }
@@ -106,7 +109,7 @@ function serverFrom(server: (typeof wireServer)['zero']): Server {
     address: Address,
     suffrage: Suffrage === suffrages.voter ? 'voter' : 'nonvoter',
     ...(DirectoryID === '' ? {} : { directoryId: DirectoryID }),
-    ...(Returning ? { isReturning: true } : {}),
+    ...(Returning ? { isStaging: true } : {}),
   };
 }
 

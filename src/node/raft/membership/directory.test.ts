@@ -11,12 +11,11 @@ const heartbeat = { ...envelope, ...position, entries: [], leaderCommit: 0, hear
 
 describe('a node with an empty disk', () => {
   it('asks to be recorded only once it is listed and admitted', () => {
-    let isAdmitted = false;
-    const node = nodeWith([], { isAdmitted: () => isAdmitted });
+    const node = nodeWith([], { conditions: { isAdmitted: false } });
     expect(take(node, heartbeat)).toMatchObject([{ isBlank: true, directoryId: undefined }]);
     take(node, append([configuration(1, 'old')], 1));
     expect(take(node, heartbeat)).toMatchObject([{ directoryId: undefined }]);
-    isAdmitted = true;
+    node.setConditions({ isAdmitted: true });
     expect(take(node, heartbeat)).toMatchObject([{ directoryId: 'own', success: false }]);
   });
 
@@ -35,6 +34,29 @@ describe('a node with an empty disk', () => {
     expect(take(node, heartbeat)).toMatchObject([{ success: false }]);
     take(node, append(entries, 2));
     expect(take(node, heartbeat)).toMatchObject([{ success: true, isBlank: undefined }]);
+  });
+});
+
+describe('a node that has just caught up', () => {
+  it('rejects heartbeats until a crash would not make it blank again', () => {
+    const node = nodeWith([]);
+    node.step(append([configuration(1, 'own')], 1), 0);
+    const write = node.takeWrite();
+    node.step(heartbeat, 0);
+    expect(node.takeOutput().messages).toMatchObject([{ success: false }]);
+    node.written(write?.sequence ?? 0, 0);
+    node.takeOutput();
+    expect(take(node, heartbeat)).toMatchObject([{ success: true }]);
+  });
+
+  it('stays blank until it is admitted, also in a cluster that records no directories', () => {
+    const node = nodeWith([], { conditions: { isAdmitted: false } });
+    const request = append([configuration(1, undefined), configuration(2, undefined)], 1);
+    take(node, request);
+    expect(node.status(0).isBlank).toBe(true);
+    node.setConditions({ isAdmitted: true });
+    take(node, request);
+    expect(node.status(0).isBlank).toBe(false);
   });
 });
 
@@ -88,10 +110,10 @@ function append(entries: readonly Entry[], leaderCommit: number): RaftMessage {
   return { ...heartbeat, entries, leaderCommit, heartbeat: false };
 }
 
-function configuration(index: number, directoryId: string): Entry {
+function configuration(index: number, directoryId: string | undefined): Entry {
   const data = encodeConfiguration({
     servers: [
-      { id: 'a', address: 'a:1', suffrage: 'nonvoter', directoryId },
+      { id: 'a', address: 'a:1', suffrage: 'nonvoter', ...(directoryId && { directoryId }) },
       { id: 'b', address: 'b:1', suffrage: 'voter' },
     ],
   });

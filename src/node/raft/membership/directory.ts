@@ -1,6 +1,8 @@
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import type { DirectoryRecord, RaftMessage, RaftResponse } from '../messages.ts';
-import type { RaftState } from '../state.ts';
-import { type Configuration, type ServerId, serverOf } from './configuration.ts';
+import type { Leadership, RaftState } from '../state.ts';
+import { type Configuration, type Server, type ServerId, serverOf } from './configuration.ts';
+import { type ConfigurationResult, invalidChange } from './membership.ts';
 import { relocatedFrom } from './relocation.ts';
 
 /**
@@ -37,7 +39,7 @@ export function reportedDirectoryId(state: RaftState): string | undefined {
   const { id, directoryId, membership, persistence } = state;
   if (!persistence.hardState.blank) return directoryId;
   const isListed = serverOf(membership.configuration, id) !== undefined;
-  return isListed && state.isAdmitted() && relocatedFrom(state) === undefined
+  return isListed && state.conditions.isAdmitted && relocatedFrom(state) === undefined
     ? directoryId
     : undefined;
 }
@@ -63,4 +65,50 @@ export function checkReplaced(state: RaftState, message?: RaftMessage): void {
   if (record.commitIndex <= ownIndex) return;
   state.isReplaced = true;
   state.outbox.report({ type: 'replaced', by: record });
+}
+
+/** Returns the servers whose directory the leader may record, now or once they are demoted. */
+export function unrecordedServers(state: RaftState, leadership: Leadership): readonly ServerId[] {
+  return state.membership.configuration.servers
+    .filter((server) => directoryToRecord(state, leadership, server) !== undefined)
+    .map(({ id }) => id);
+}
+
+/**
+ * Returns the configuration with the directory that the server runs on. A voter that started with an empty disk must be
+ * demoted first, because {n1, new n3} and {n2, old n3} would both be majorities.
+ */
+export function withDirectoryRecorded(
+  state: RaftState,
+  leadership: Leadership,
+  id: ServerId,
+): ConfigurationResult {
+  const { configuration } = state.membership;
+  const server = serverOf(configuration, id);
+  const directoryId = server && directoryToRecord(state, leadership, server);
+  if (directoryId === undefined) return invalidChange(`${id} has no directory to record`);
+  if (server?.suffrage === 'voter' && leadership.peers.get(id)?.isBlank)
+    return invalidChange(`${id} must be demoted before its directory is replaced`);
+  const servers = configuration.servers.map((one) =>
+    one === server ? { ...one, directoryId } : one,
+  );
+  return { type: 'changed', configuration: { servers } };
+}
+
+function directoryToRecord(
+  state: RaftState,
+  { cluster, versionIndex, peers }: Leadership,
+  server: Server,
+): string | undefined {
+  const peer = peers.get(server.id);
+  const directoryId = server.id === state.id ? state.directoryId : peer?.directoryId;
+  if (directoryId === server.directoryId || state.commitIndex < versionIndex) return undefined;
+  if (cluster === undefined || cluster.version < clusterVersions.directories) return undefined;
+  // A single node keeps its bootstrap configuration, which shows that it has never had other members.
+  if (state.membership.configuration.servers.length === 1) return undefined;
+  if (peer?.isBlank) return directoryId;
+  // Recording a first ID only narrows what counts, so it is safe for a voter. Wait until the peer has stored the
+  // version entry: until then, 0.4 and earlier can open its directory and may drop the ID.
+  const isFinal = !peer || (peer.acceptsHeartbeats && peer.matchIndex >= versionIndex);
+  return server.directoryId === undefined && isFinal ? directoryId : undefined;
 }

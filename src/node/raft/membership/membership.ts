@@ -114,25 +114,25 @@ export class Membership {
 export function configurationAfter(
   current: Configuration,
   change: ConfigurationChange,
-): { readonly type: 'changed'; readonly configuration: Configuration } | RaftRejection {
+): ConfigurationResult {
+  // Only the leader knows the directory (directory.ts), which does not affect who votes.
+  if (change.type === 'recordDirectory') return { type: 'changed', configuration: current };
   if (change.type === 'moveServers')
     return validateChange(withAddresses(current, change.addresses));
   const server = serverOf(current, change.id);
   if (server === undefined && (change.type === 'demoteVoter' || change.type === 'removeServer')) {
-    return invalid(`${change.id} is not in the configuration`);
+    return invalidChange(`${change.id} is not in the configuration`);
   }
   const changed = serverAfter(server, change);
   if (server !== undefined && changed !== undefined && equal(server, changed)) {
-    return invalid(`${change.id} is already a ${server.suffrage} at ${server.address}`);
+    return invalidChange(`${change.id} is already a ${server.suffrage} at ${server.address}`);
   }
   return validateChange({ servers: replaceServer(current.servers, change.id, changed) });
 }
 
-function validateChange(
-  configuration: Configuration,
-): { readonly type: 'changed'; readonly configuration: Configuration } | RaftRejection {
+function validateChange(configuration: Configuration): ConfigurationResult {
   const fault = findConfigurationError(configuration);
-  return fault === undefined ? { type: 'changed', configuration } : invalid(fault);
+  return fault === undefined ? { type: 'changed', configuration } : invalidChange(fault);
 }
 
 /** Changes several addresses atomically, because two servers may have swapped addresses. */
@@ -150,16 +150,18 @@ function withAddresses(
 
 function serverAfter(server: Server | undefined, change: ServerChange): Server | undefined {
   const { id } = change;
-  // An explicit promotion or demotion replaces the automatic promotion of a returning voter.
-  const { isReturning: _, ...kept } = server ?? {};
+  const { isStaging: _, ...kept } = server ?? {};
+  const staging = 'isStaging' in change && change.isStaging ? { isStaging: true as const } : {};
   switch (change.type) {
     case 'addVoter':
       return { ...kept, id, address: change.address, suffrage: 'voter' };
     case 'addNonvoter':
       // An existing voter stays a voter; only demoteVoter demotes it.
-      return { ...server, id, address: change.address, suffrage: server?.suffrage ?? 'nonvoter' };
+      return server?.suffrage === 'voter'
+        ? { ...server, address: change.address }
+        : { ...server, ...staging, id, address: change.address, suffrage: 'nonvoter' };
     case 'demoteVoter':
-      return server && { ...kept, id, address: server.address, suffrage: 'nonvoter' };
+      return server && { ...kept, ...staging, id, address: server.address, suffrage: 'nonvoter' };
     case 'removeServer':
       return undefined;
   }
@@ -181,13 +183,16 @@ function equal(one: Server, other: Server): boolean {
   return (
     one.address === other.address &&
     one.suffrage === other.suffrage &&
-    one.isReturning === other.isReturning
+    one.isStaging === other.isStaging
   );
 }
 
-function invalid(reason: string): RaftRejection {
+export function invalidChange(reason: string): RaftRejection {
   return { type: 'invalidChange', reason };
 }
+
+export type ConfigurationResult =
+  { readonly type: 'changed'; readonly configuration: Configuration } | RaftRejection;
 
 /**
  * Membership changes one server at a time, so that the old and new quorums overlap. Addresses do not affect quorums, so
@@ -195,12 +200,19 @@ function invalid(reason: string): RaftRejection {
  */
 export type ConfigurationChange =
   | ServerChange
+  | { readonly type: 'recordDirectory'; readonly id: ServerId }
   | { readonly type: 'moveServers'; readonly addresses: ReadonlyMap<ServerId, string> };
 export type ServerChange =
-  | { readonly type: 'addNonvoter'; readonly id: ServerId; readonly address: string }
+  | {
+      readonly type: 'addNonvoter';
+      readonly id: ServerId;
+      readonly address: string;
+      readonly isStaging?: boolean;
+    }
   /** Adds a voter, promotes a non-voter, or changes the address of a voter. */
   | { readonly type: 'addVoter'; readonly id: ServerId; readonly address: string }
-  | { readonly type: 'demoteVoter'; readonly id: ServerId }
+  /** Also changes whether a non-voter is staging. */
+  | { readonly type: 'demoteVoter'; readonly id: ServerId; readonly isStaging?: boolean }
   | {
       readonly type: 'removeServer';
       readonly id: ServerId;

@@ -23,7 +23,6 @@ import { findEntriesProblem, fromEntryRecord, toEntryRecord } from './entry-code
 import { encodeErrorResponse, encodeFailedInstall } from './response-codec.ts';
 import {
   appendEntriesRecord,
-  headerRecord,
   installSnapshotRecord,
   invalidMessageError,
   names,
@@ -33,6 +32,7 @@ import {
   requestVoteRecord,
   rpcTypes,
   snapshotVersion,
+  timeoutNowRecord,
 } from './rpc-records.ts';
 
 const limits = {
@@ -93,7 +93,11 @@ export function encodeRequest(request: RaftRequest, bodyBytes = 0): Buffer {
     case 'installSnapshot':
       return encodeInstallSnapshot(request, bodyBytes);
     case 'timeoutNow':
-      return encodeFrame(rpcTypes.timeoutNow, headerRecord, buildHeader(request));
+      return encodeFrame(rpcTypes.timeoutNow, timeoutNowRecord, {
+        ...buildHeader(request),
+        Manual: request.isManual ?? false,
+        Handovers: request.priorityHandovers ?? 0,
+      });
     case 'readIndex':
       return encodeFrame(rpcTypes.readIndex, readIndexRecord, {
         ...buildHeader(request),
@@ -137,7 +141,7 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
     case rpcTypes.installSnapshot:
       return decodeInstallSnapshot(decode(installSnapshotRecord, frame, 1), receiver);
     case rpcTypes.timeoutNow: {
-      const record = decode(headerRecord, frame, 1);
+      const record = decode(timeoutNowRecord, frame, 1);
       return checkVersion(record, {
         type: 'timeoutNow',
         rpcId: receiver.rpcId,
@@ -147,6 +151,8 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
         toAddress: receiver.address,
         term: 0,
         clusterId: record.ClusterID || undefined,
+        isManual: record.Manual || undefined,
+        priorityHandovers: record.Handovers || undefined,
       });
     }
     case rpcTypes.readIndex: {
@@ -171,7 +177,7 @@ function encodeFrame<T>(type: number, record: Codec<T>, value: T): Buffer {
   return writer.finish();
 }
 
-type Header = typeof headerRecord.zero;
+type Header = Omit<typeof timeoutNowRecord.zero, 'Manual' | 'Handovers'>;
 
 function buildHeader(request: RaftRequest): Header {
   return {
@@ -215,6 +221,7 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     CommitBound: request.commitBound ?? 0,
     PaceMs: request.paceMs ?? 0,
     TimeoutMs: request.electionTimeoutMs ?? 0,
+    Handovers: request.priorityHandovers ?? 0,
     ToDirectory: request.toDirectory,
   });
 }
@@ -268,6 +275,7 @@ function decodeAppendEntries(
     commitBound: record.CommitBound || undefined,
     paceMs: record.PaceMs || undefined,
     electionTimeoutMs: record.TimeoutMs || undefined,
+    priorityHandovers: record.Handovers || undefined,
     toDirectory: record.ToDirectory,
   };
   const problem = findEntriesProblem(entries, message);

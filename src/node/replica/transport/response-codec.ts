@@ -39,6 +39,9 @@ export function encodeResponse(response: RaftResponse): Buffer {
         Unapplied: response.unapplied ?? 0,
         Receiving: response.isReceiving ?? false,
         Candidates: response.candidates ? encode(names, response.candidates) : noBytes,
+        Drained: response.isDrained ?? false,
+        Unfit: response.isUnfit ?? false,
+        Priority: response.priority ?? 0,
       });
     case 'requestVoteResponse':
       return encodeWithBody(requestVoteResponseRecord, {
@@ -111,6 +114,9 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         unapplied: record.Unapplied || undefined,
         isReceiving: record.Receiving || undefined,
         candidates: decodeNames(record.Candidates),
+        isDrained: record.Drained || undefined,
+        isUnfit: record.Unfit || undefined,
+        priority: record.Priority || undefined,
       };
     }
     case 'requestVote': {

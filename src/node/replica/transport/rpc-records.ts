@@ -120,6 +120,7 @@ export const appendEntriesRecord = struct({
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
   TimeoutMs: omitEmpty(uint),
+  Handovers: omitEmpty(uint),
   ToDirectory: directoryRecord,
 });
 
@@ -142,6 +143,10 @@ export const appendEntriesResponseRecord = struct({
   Receiving: omitEmpty(bool),
   /** The IDs of the voters that recently requested a pre-vote from the sender, encoded with the `names` codec. */
   Candidates: omitEmpty(blob),
+  /** How fit the sender is to lead (raft/ranking.ts). */
+  Drained: omitEmpty(bool),
+  Unfit: omitEmpty(bool),
+  Priority: omitEmpty(uint),
 });
 
 export const requestVoteRecord = struct({
@@ -224,12 +229,13 @@ export const installSnapshotResponseRecord = struct({
   ...responseExtensions,
 });
 
-/** The TimeoutNow request, which consists of only the header. */
-export const headerRecord = struct({
+export const timeoutNowRecord = struct({
   Addr: name,
   ID: name,
   ProtocolVersion: int,
   ...requestExtensions,
+  Manual: omitEmpty(bool),
+  Handovers: omitEmpty(uint),
 });
 
 export const timeoutNowResponseRecord = struct({

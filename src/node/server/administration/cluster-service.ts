@@ -160,7 +160,7 @@ export async function transferLeadership(
   target: string | undefined,
   user: string,
 ): Promise<string> {
-  const leaderId = await membership.transferLeadership(target);
+  const leaderId = await membership.transferLeadership(target, true);
   journal.record({ code: 'transferred', node: leaderId, actor: user });
   return leaderId;
 }
@@ -319,7 +319,7 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
 /** Admin operations on a single node, implemented in start/administration.ts. */
 export interface NodeAdministration {
   /**
-   * Drains or undrains the node. A drained node reports not ready and transfers leadership away whenever it is elected.
+   * Drains or undrains the node. A drained node reports not ready, and leads only if no better voter is available.
    */
   drain(drained: boolean): Promise<void>;
   /** Takes a snapshot and compacts the log. Resolves with the snapshot's last included index. */
@@ -350,7 +350,7 @@ export interface ClusterMembership {
   /**
    * Adds a node as a non-voter and, unless `nonVoter` is set, promotes it once it has caught up. For an existing
    * member, updates the address and keeps its progress. Rejects with DEADLINE_EXCEEDED if catching up takes too long,
-   * leaving the node a non-voter. `waitMs` shortens the wait for an unreachable node.
+   * in which case the node votes later. `waitMs` shortens the wait for an unreachable node.
    */
   add(member: NewMember, waitMs?: number): Promise<void>;
   promote(id: string): Promise<void>;
@@ -364,8 +364,11 @@ export interface ClusterMembership {
    * explicitly added.
    */
   remove(id: string, isExpulsion: boolean): Promise<void>;
-  /** Resolves with the new leader's ID. The default target is the most up-to-date voter. */
-  transferLeadership(target: string | undefined): Promise<string>;
+  /**
+   * Resolves with the new leader's ID. The default target is the best voter (raft/ranking.ts). After a manual transfer,
+   * priorities do not move the leadership until the next election.
+   */
+  transferLeadership(target: string | undefined, isManual?: boolean): Promise<string>;
   stepDown(): Promise<void>;
   /**
    * Whether the cluster would stay available if these nodes stopped, based on the leader's current view.

@@ -1,0 +1,31 @@
+import { type Mutant, one } from './mutant.ts';
+
+const planner = 'src/node/membership/planner.ts';
+const handover = 'src/node/raft/handover.ts';
+
+export const membershipMutants: readonly Mutant[] = [
+  one('an image of an empty directory keeps its ID, as in 0.5.0', 'src/node/storage/storage.ts', {
+    'ensureDirectoryId(node, startsBlank(hardState))': 'ensureDirectoryId(node, !startsBlank)',
+  }),
+  one(
+    'a demotion forgets that the member is meant to vote, as in 0.5.0',
+    'src/node/raft/membership/membership.ts',
+    {
+      'return server && { ...kept, ...staging,':
+        'return server && { ...kept, ...(server.suffrage === "voter" ? {} : staging),',
+    },
+  ),
+  one('a drained leader hands over to any voter, as in 0.5.0', handover, {
+    'if (best.rank > ownRank(state)) {': 'if (ownRank(state) < ranks.healthy) {',
+  }),
+  one('an equal priority is enough for a handover', handover, {
+    'priority <= conditions.priority': 'priority < Math.max(conditions.priority, 1)',
+  }),
+  one('priorities are ignored', handover, { 'isPreferred(state, best)) {': '!isPreferred) {' }),
+  one('a node that asks not to vote is promoted', planner, {
+    'const isStaging = !isInvited && !request?.nonVoter;': 'const isStaging = !isInvited;',
+    'nonVoter ? isStaging :': 'nonVoter ? false :',
+    ' || member.tags.has(gossipTags.joinNonVoter)': '',
+    "(state === 'not-voting' || nonVoter)": "state === 'not-voting'",
+  }),
+];
