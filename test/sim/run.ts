@@ -227,10 +227,12 @@ class Simulation {
     const problem = findProblem();
     if (problem !== undefined) throw new Violation('I34', `${problem}, long after faults stopped`);
     this.#operator.stop();
-    for (const machine of this.#machines) {
-      machine.setup = { ...machine.setup, priority: 0 };
-      machine.process?.replica.setConditions({ priority: 0 });
-    }
+    if (!this.#profile.hasPriorities) return;
+    // The leader goes last, once it has learned the others' new priorities.
+    const leader = this.#watch.leaderOf()?.machine;
+    for (const machine of this.#machines) if (machine !== leader) machine.clearPriority();
+    await this.#runFor(electionTimeoutMs);
+    for (const machine of this.#machines) machine.clearPriority();
   }
 
   /** The liveness phase: each trial starts with a healthy cluster and injects faults that persist until it ends. */

@@ -16,6 +16,7 @@ import { Elections } from './elections.ts';
 import { Lags } from './lags.ts';
 import { LogMatching } from './log-matching.ts';
 import { type ConfigurationEntry, LogView } from './log-view.ts';
+import { checkHandover } from './membership.ts';
 import { arrivals, departures, numberOf, signsOfLeader } from './message-names.ts';
 import { ProcessView } from './process-view.ts';
 import { checkRestart } from './restarts.ts';
@@ -364,8 +365,7 @@ export class ClusterObserver implements Observer {
 
   #event(process: RunningProcess, view: ProcessView, event: RaftEvent): void {
     if (event.type === 'blanknessEnded') this.#blanknessEnded(process, view, event.cause);
-    if (event.type === 'handingOver')
-      this.#hit(process.isDrained ? 'handedOverForDrain' : 'handedOverForPriority');
+    if (event.type === 'handingOver') checkHandover(this.#world(), process, event.peer);
     if (event.type === 'roleChanged') this.#roleChanged(process, view, event);
   }
 

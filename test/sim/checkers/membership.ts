@@ -4,7 +4,8 @@ import {
   serverOf,
 } from '../../../src/node/raft/membership/configuration.ts';
 import { faultTolerantVotersMin } from '../../../src/shared/cluster/majority.ts';
-import type { RunningProcess, SimMachine } from '../world.ts';
+import type { RunningProcess, SimMachine, World } from '../world.ts';
+import { check } from './violation.ts';
 
 /** What the operator has asked for, beyond each machine's own setup. */
 export interface Intentions {
@@ -51,4 +52,20 @@ export function findBetterLeader(
     return leader.isDrained || (!leader.isChosen && setup.priority > leader.machine.setup.priority);
   };
   return machines.find(isBetter)?.id;
+}
+
+/** I34: an undrained leader hands over by itself only to a higher priority, and not if an operator chose it. */
+export function checkHandover(
+  { machines, marks }: World,
+  leader: RunningProcess,
+  to: string,
+): void {
+  const { id, setup } = leader.machine;
+  const isPreferred = machines.some((one) => one.id === to && one.setup.priority > setup.priority);
+  check(
+    leader.isDrained || (isPreferred && !leader.isChosen),
+    'I34',
+    () => `${id} handed the leadership to ${to} for no reason`,
+  );
+  marks.hit(leader.isDrained ? 'handedOverForDrain' : 'handedOverForPriority');
 }

@@ -339,6 +339,11 @@ export class Machine implements SimMachine {
     else if (this.#condition === 'down') this.startAfter(limits.startMs);
   }
 
+  clearPriority(): void {
+    this.setup = { ...this.setup, priority: 0 };
+    this.#process?.replica.setConditions({ priority: 0 });
+  }
+
   armCrash(point: CrashPoint, downMs: number): void {
     this.#armed = { point, downMs };
   }

@@ -7,14 +7,10 @@ export const membershipMutants: readonly Mutant[] = [
   one('an image of an empty directory keeps its ID, as in 0.5.0', 'src/node/storage/storage.ts', {
     'ensureDirectoryId(node, startsBlank(hardState))': 'ensureDirectoryId(node, !startsBlank)',
   }),
-  one(
-    'a demotion forgets that the member is meant to vote, as in 0.5.0',
-    'src/node/raft/membership/membership.ts',
-    {
-      'return server && { ...kept, ...staging,':
-        'return server && { ...kept, ...(server.suffrage === "voter" ? {} : staging),',
-    },
-  ),
+  one('a demoted voter is promoted only while it asks to join, as in 0.5.0', planner, {
+    'if (isStaging && isReadyToVote(plan, id))':
+      'if (isStaging && plan.requests.has(id) && isReadyToVote(plan, id))',
+  }),
   one('a drained leader hands over to any voter, as in 0.5.0', handover, {
     'if (best.rank > ownRank(state)) {': 'if (ownRank(state) < ranks.healthy) {',
   }),
