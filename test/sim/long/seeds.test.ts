@@ -10,6 +10,9 @@ const expectedMarks: MarkName[] = [
   'lostWrite',
   'restartAfterSegmentsWereRemoved',
   'replacedDirectoryStopped',
+  'machineReimaged',
+  'volumeReturned',
+  'handedOverForPriority',
   'leafSplit',
   'branchSplit',
   'leavesJoined',
@@ -23,11 +26,11 @@ const expectedMarks: MarkName[] = [
 
 describe('the simulator', () => {
   it('finds no violations in additional seeds and reaches rare events', async () => {
-    // Seed 22 covers a replaced disk that returns, and seed 39 a watch that survives a snapshot install.
+    // Seed 35624 covers a replaced disk that returns, and 80194 a missing volume and a watch that survives a snapshot.
     const { problems, seedsWithoutWrites, marks } = await runInSubprocess([
       ...seedsFrom(6, 16),
-      22,
-      39,
+      35624,
+      80194,
     ]);
     expect(problems).toEqual([]);
     expect(seedsWithoutWrites).toEqual([]);

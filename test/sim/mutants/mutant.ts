@@ -13,6 +13,8 @@ export interface Mutant {
   readonly harmless?: string;
   /** The Raft transcript that must detect the bug, for bugs that random faults rarely trigger. */
   readonly scenario?: string;
+  /** Like `scenario`, but a unit test file, for such bugs outside the Raft core. */
+  readonly unitTest?: string;
 }
 
 export function one(

@@ -285,9 +285,12 @@ export const mutants: readonly Mutant[] = [
     }),
     scenario: 'removed-member-again.txt',
   },
-  one("another leader's entry resolves a proposal", `${replica}/proposals.ts`, {
-    'if (pending.term === term)': 'if (pending.term === term || term > 0)',
-  }),
+  {
+    ...one("another leader's entry resolves a proposal", `${replica}/proposals.ts`, {
+      'if (pending.term === term)': 'if (pending.term === term || term > 0)',
+    }),
+    unitTest: `${replica}/proposals.test.ts`,
+  },
   one('a hung disk does not depose the leader', `${raft}/yield-leadership.ts`, {
     'if (hasWorseDisk(state, leadership)) {': 'if (state.now < 0) {',
   }),

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,9 +34,7 @@ export async function runMutants(options: MutantOptions): Promise<number> {
   try {
     await copySources(copy);
     for (const mutant of chosen) {
-      const found = await (mutant.scenario
-        ? findByScenario(mutant, copy)
-        : findBySeed(mutant, seedSearch));
+      const found = await detect(mutant, seedSearch);
       if (!report(mutant, found, options)) wrong += 1;
     }
   } finally {
@@ -58,6 +56,11 @@ interface SeedSearch {
   readonly range: SeedRange;
   /** Seeds known to pass on the unmodified source. */
   readonly passingSeeds: Set<number>;
+}
+
+function detect(mutant: Mutant, search: SeedSearch): Promise<string | undefined> {
+  if (mutant.scenario) return findByScenario(mutant, search.copy);
+  return mutant.unitTest ? findByUnitTest(mutant, search.copy) : findBySeed(mutant, search);
 }
 
 /** Searches for a seed that detects the mutant. Throws if the seed also fails without it, which means a real bug. */
@@ -96,6 +99,19 @@ async function findByScenario(
   const mutated = replay();
   await restore();
   return mutated === original ? undefined : `scenario ${scenario}`;
+}
+
+async function findByUnitTest(
+  { patches, unitTest = '' }: Mutant,
+  copy: string,
+): Promise<string | undefined> {
+  const command = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', unitTest];
+  const passes = (): boolean => spawnSync(process.execPath, command, { cwd: copy }).status === 0;
+  if (!passes()) throw new Error(`failure on the unmodified source: ${unitTest}`);
+  const restore = await apply(patches, copy);
+  const isDetected = !passes();
+  await restore();
+  return isDetected ? `unit test ${unitTest}` : undefined;
 }
 
 /** Prints the result, and returns whether it is the expected one. */
