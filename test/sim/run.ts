@@ -337,7 +337,7 @@ class Simulation {
       this.#newMachine(number >= voters),
     );
     if (bootstrapAll && (clusterVersion === clusterVersions.first || !settings.preVote)) {
-      // `founders` needs cluster IDs and pre-vote. Without them, do as hashicorp/raft does: put one entry on every disk.
+      // `founders` needs cluster IDs and pre-vote. Without them, put one entry on every disk, as hashicorp/raft does.
       const servers = machines.map(({ id, address, setup }) => ({
         id,
         address,

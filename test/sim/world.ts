@@ -191,7 +191,7 @@ export interface Observer {
   failedToStart(machine: SimMachine, error: Error): void;
   /** Called when the machine's disk is wiped. Returns a function to call if that disk is put back after another wipe. */
   wiped(machine: SimMachine): () => void;
-  /** Called when an image is made of the machine's disk. Returns a function to call when the image is put on a wiped one. */
+  /** Called when an image is made of the machine's disk. Returns a function to call when it is restored. */
   imaged(machine: SimMachine): () => void;
   /** Called when a node stops because its data directory was replaced. */
   replaced(machine: SimMachine, directoryId: string | undefined): void;

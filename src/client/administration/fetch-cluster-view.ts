@@ -130,7 +130,7 @@ export async function fetchClusterView(
   return { ...view, now: Date.now(), rapidElections };
 }
 
-/** Reads any one node's recent events. Their age is measured on that node's clock, or on a peer's if its status is pending. */
+/** Reads any one node's recent events. Their age is measured on its clock or, if that is unknown, a peer's. */
 async function fetchRapidElections(
   cluster: StatusClient['cluster'],
   clocks: ReadonlyMap<string, ClockOffset>,

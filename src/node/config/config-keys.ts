@@ -37,9 +37,9 @@ import {
  * All settings, in display order. Each has a flag and an environment variable: `rpc-port` is also `--rpc-port` and
  * `MOKV_RPC_PORT`.
  *
- * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter, leader-priority,
- * insecure, the gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout, verify-every,
- * cert-dir, metrics-addr, log-format, the audit and backup settings, reflection and the limits.
+ * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter,
+ * leader-priority, insecure, the gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout,
+ * verify-every, cert-dir, metrics-addr, log-format, the audit and backup settings, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {

@@ -134,7 +134,7 @@ function directoryStep(status: RaftStatus, { id, suffrage }: Server): Step {
     : { type: 'record', id, change: { type: 'recordDirectory', id } };
 }
 
-/** A voter that asks to join has lost its disk. Raft shows that sooner, but not at a new address or in 0.4 and earlier. */
+/** A voter that asks to join is empty. Raft shows that sooner, but not at a new address or in 0.4 and earlier. */
 function* voterRequestSteps(plan: Plan, id: ServerId, request: JoinRequest): Generator<Step> {
   const { token, nonVoter, address } = request;
   const state = memberState(plan.status, id);

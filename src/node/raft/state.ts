@@ -95,7 +95,7 @@ export interface RaftState {
     | undefined;
   /** When this node last began a handover of its own accord (handover.ts). */
   handedOverAt: number;
-  /** Handovers for priority since a leadership last lasted. Followers copy the leader's count, so any can continue it. */
+  /** Handovers for priority since a leadership last lasted. Followers copy the leader's count. */
   priorityHandovers: number;
   /** The term for which an operator chose this node as the leader. Priorities do not move the leadership during it. */
   heldTerm: number | undefined;

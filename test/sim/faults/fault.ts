@@ -121,8 +121,8 @@ export type Fault =
       readonly isPowerCut: boolean;
     }
   /**
-   * Like `wipeDisk`, but the new disk is an image of an earlier one that had not caught up. It is written to slowly, and
-   * with `crashesLeader`, the leader crashes after `afterMs`.
+   * Like `wipeDisk`, but the new disk is an image of an earlier one that had not caught up. It is slow for `afterMs`,
+   * and then the node or the leader crashes.
    */
   | {
       readonly type: 'reimage';

@@ -247,7 +247,7 @@ export class Machine implements SimMachine {
     return true;
   }
 
-  /** Restarts the node with an empty disk, and after `forMs` with its own, unless the empty one has caught up by then. */
+  /** Restarts the node with an empty disk, and after `forMs` with its own, unless it has caught up by then. */
   startWithoutVolume(forMs: number, downMs: number): void {
     const volume = this.isOnEarlierDisk ? undefined : this.vacate();
     if (volume === undefined) return;

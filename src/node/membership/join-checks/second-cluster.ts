@@ -194,7 +194,7 @@ export class SecondClusterGuard {
     return !isSelf && (id === undefined || id !== raft().cluster?.id);
   }
 
-  /** After a failover, the other cluster is the obsolete one, so setting this one aside must not be the first advice. */
+  /** After a failover, the other cluster is the obsolete one, so the advice starts with that case. */
   #recoveredHint(other: string): string {
     const own = this.#options.raft().cluster?.id;
     return (
