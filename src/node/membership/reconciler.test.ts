@@ -206,6 +206,22 @@ describe('MembershipReconciler', () => {
     expect(world.deeds).toEqual(['ReplaceMember n2']);
   });
 
+  it('promotes a demoted voter whose volume returns, under a new leader and without a request', async () => {
+    world = new World();
+    world.servers = ['n1', 'n2', 'n3'].map(server);
+    world.blank.add('n3');
+    world.lagging.add('n3');
+    world.run('n1');
+    world.run('n3', 'token');
+    await advanceUntil('the demotion', () => world.changes.length > 0);
+    world.close();
+    world.lagging.clear();
+    world.run('n1');
+    world.run('n3');
+    await advanceUntil('the promotion', () => world.changes.length > 1);
+    expect(world.changes).toEqual(['demoteVoter n3', 'addVoter n3']);
+  });
+
   it('promotes an empty node that an earlier leader has demoted', async () => {
     world = new World();
     world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];

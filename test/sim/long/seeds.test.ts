@@ -26,10 +26,12 @@ const expectedMarks: MarkName[] = [
 
 describe('the simulator', () => {
   it('finds no violations in additional seeds and reaches rare events', async () => {
-    // Seed 35624 covers a replaced disk that returns, and 80194 a missing volume and a watch that survives a snapshot.
+    // Seed 35624 covers a replaced disk that returns, 74258 an image, and 80194 a missing volume and a watch that
+    // survives a snapshot install.
     const { problems, seedsWithoutWrites, marks } = await runInSubprocess([
       ...seedsFrom(6, 16),
       35624,
+      74258,
       80194,
     ]);
     expect(problems).toEqual([]);

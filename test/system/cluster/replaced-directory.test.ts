@@ -3,17 +3,14 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
   joinerFlags,
-  makeLeader,
   rolesOf,
   untilReady,
   untilVoters,
 } from '../../support/processes/node-clusters.ts';
-import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 
 const names = ['n1', 'n2', 'n3'];
 
@@ -117,38 +114,6 @@ describe('a member whose data directory was replaced', () => {
     expect(newId).not.toBe(recordedId);
     await n1.logged(`"suffrage":"voter","directoryId":"${newId}"`);
   });
-
-  it.runIf(canSlowDisks())(
-    'votes again if its volume returns before the empty one has caught up',
-    async () => {
-      const [n1, n2, n3] = nodes as [NodeProcess, NodeProcess, NodeProcess];
-      await makeLeader(n1, 'n1');
-      await n3.end('SIGKILL');
-      await rename(join(home, 'n3'), join(home, 'volume'));
-      for (const node of [n1, n2]) node.signal('SIGSTOP');
-      const empty = n3.with();
-      nodes.push(empty);
-      empty.spawn();
-      await empty.logged('"serving"');
-      const restoreDisk = await slowDisk(empty.pid, 3000);
-      for (const node of [n1, n2]) node.signal('SIGCONT');
-      await until(
-        'n3 to be demoted',
-        async () => (await rolesOf(n1)).n3 === 'non-voter' || undefined,
-      );
-      empty.signal('SIGSTOP');
-      await restoreDisk();
-      await empty.end('SIGKILL');
-
-      // No leader that saw the empty node is left to remember it.
-      for (const node of [n1, n2]) await node.end('SIGKILL');
-      await rm(join(home, 'n3'), { recursive: true });
-      await rename(join(home, 'volume'), join(home, 'n3'));
-      for (const node of [n1, n2, n3]) node.spawn();
-      await untilVoters(n1, names);
-      expect(await n3.run(['set', 'back', '1'])).toMatchObject({ code: 0 });
-    },
-  );
 
   async function directoryId(subdirectory = ''): Promise<string> {
     const text = await readFile(join(home, 'n3', subdirectory, 'node.json'), 'utf8');
