@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { poolMember } from '../../../test/support/raft/leader-status.ts';
+import { leaderStatus, poolMember } from '../../../test/support/raft/leader-status.ts';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
@@ -189,6 +189,30 @@ it('a leader does not pretend to demote a node that still asks to vote', async (
   const members = () => [poolMember('n2', { join: 'token' })];
   const membership = new MemberChanges(harness.replica, () => Promise.reject(), members);
   await expect(membership.demote('n2')).rejects.toThrow('n2 is still joining');
+});
+
+it('a leader demotes a wiped voter that went down while it asked to join', async () => {
+  const n2 = {
+    id: 'n2',
+    address: 'n2:1',
+    suffrage: 'nonvoter',
+    directoryId: 'old',
+    isStaging: true,
+  };
+  const status = leaderStatus('n1', ['n1']);
+  const changes: unknown[] = [];
+  const replica = {
+    settings: status,
+    status: () => ({
+      ...status,
+      configuration: { servers: [...status.configuration.servers, n2] },
+    }),
+    changeConfiguration: (change: unknown) => changes.push(change) && { type: 'proposed' },
+    awaitApplied: (_: unknown, done: () => void) => done(),
+  } as unknown as ReplicaHarness['replica'];
+  const members = () => [poolMember('n2', { join: 'token' }, 'failed')];
+  await new MemberChanges(replica, () => Promise.reject(), members).demote('n2');
+  expect(changes).toEqual([{ type: 'demoteVoter', id: 'n2' }]);
 });
 
 /** Returns a leader whose peers have all responded. n2 started with an empty disk, so it rejects every request. */

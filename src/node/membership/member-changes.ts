@@ -180,10 +180,11 @@ export class MemberChanges implements ClusterMembership {
     return mayBeListed && (await this.pendingVoters.remove(id));
   }
 
-  /** The planner would undo the demotion of a node that still asks to vote. */
-  #rejectIfJoining({ id, isStaging }: Server): void {
+  /** The planner would undo the demotion of a node that still asks to vote. A former voter that is down does not. */
+  #rejectIfJoining({ id, isStaging, directoryId }: Server): void {
     const member = this.#gossipMembers().find(({ name }) => name === id);
     if (!isStaging || !member?.tags.has(gossipTags.join)) return;
+    if (member.status !== 'alive' && directoryId !== undefined) return;
     throw new MokvError('INVALID_ARGUMENT', `${id} is still joining, and asks to be a voter`, {
       hint: `restart ${id} with non-voter: true, or demote it once it votes`,
     });
