@@ -13,7 +13,7 @@ const limits = {
   /** Each handover for priority multiplies the wait for the next by this: 30 s, 2 min, 8 min. */
   backoffFactor: 4,
   /** The wait is reset once a leadership has lasted this many times the shortest wait: 10 min. */
-  lastingWaits: 20,
+  backoffResetFactor: 20,
 } as const;
 
 /**
@@ -26,7 +26,7 @@ export function tickHandover(state: RaftState, leadership: Leadership): void {
   const voters = rankVoters(state, leadership);
   for (const voter of voters) trackHealth(voter, now);
   const stableMs = now - Math.max(leadership.startedAt, handedOverAt);
-  if (stableMs >= limits.lastingWaits * settings.priorityWaitMs) state.priorityHandovers = 0;
+  if (stableMs >= limits.backoffResetFactor * settings.priorityWaitMs) state.priorityHandovers = 0;
   const isEarly =
     now - leadership.startedAt < settings.electionTimeoutMs ||
     now - handedOverAt < limits.retryTimeouts * settings.electionTimeoutMs;
