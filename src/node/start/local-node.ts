@@ -187,7 +187,10 @@ export class ChangeFeed {
   readonly #trustListeners = new Set<() => void>();
   #trust: Trust | undefined;
 
-  /** `listener` runs after the entries that change the trust state have been applied. Returns an unsubscribe function. */
+  /**
+   * `listener` runs inside the replica's loop, right after an entry or snapshot that changes the trust state, and must not
+   * throw. Returns an unsubscribe function.
+   */
   followTrust(listener: () => void): () => void {
     this.#trustListeners.add(listener);
     return () => this.#trustListeners.delete(listener);
@@ -197,7 +200,7 @@ export class ChangeFeed {
   applied({ subjects: { trust } }: Store): void {
     if (trust === this.#trust) return;
     this.#trust = trust;
-    for (const listener of this.#trustListeners) queueMicrotask(listener);
+    for (const listener of this.#trustListeners) listener();
   }
 
   follow(listener: ChangeListener): () => void {
@@ -210,6 +213,7 @@ export class ChangeFeed {
   }
 
   storeReplaced(): void {
+    for (const listener of this.#trustListeners) listener();
     for (const listener of this.#listeners) listener.restored();
   }
 }

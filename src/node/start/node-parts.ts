@@ -62,7 +62,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly certificates: Certificates | undefined;
   readonly managed: ManagedNode;
   readonly revocations: Revocations | undefined;
-  /** The revocations and the token switch in the Raft log at startup, whether or not they have been applied. */
+  /** The revocations, token switch and policy in the Raft log at startup, whether or not they have been applied. */
   readonly loggedTrust: Trust;
   /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];

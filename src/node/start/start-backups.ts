@@ -42,7 +42,7 @@ export async function startBackups(
 export function startCoverageRecorder(
   shutdown: Shutdown,
   { node, gossip, metrics, log }: NodeParts,
-  writer: AccessWriter | undefined,
+  writer: Pick<AccessWriter, 'commit'>,
 ): CoverageRecorder {
   const recorder = new CoverageRecorder(node, gossip, writer);
   metrics.register([coverageMetric(recorder)]);

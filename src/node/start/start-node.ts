@@ -240,7 +240,9 @@ function readLoggedTrust(entries: readonly Entry[]): Trust {
   const changes = entries.flatMap(({ type, data }) =>
     type === entryTypes.command ? decodeTrustChanges(data) : [],
   );
+  const { policy } = changes.findLast((one) => one.policy) ?? {};
   return withTrustChange(noTrust, {
+    ...(policy && { policy }),
     revocations: changes.flatMap(({ revocations = [] }) => revocations),
     acceptsTokens: changes.findLast((one) => 'acceptsTokens' in one)?.acceptsTokens === true,
   });
@@ -339,7 +341,7 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
   return statistics;
 }
 
-function openAccessControl(
+async function openAccessControl(
   { security, dataDir }: NodeConfig,
   { log, metrics, audit }: Pick<BaseParts, 'log' | 'metrics' | 'audit'>,
 ): Promise<Authorization> {

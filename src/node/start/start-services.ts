@@ -90,9 +90,10 @@ export async function startServices(
   // Client calls are authorized against both the rules stored in the cluster and the policy file. Peers are authorized
   // against the policy file only.
   const access = { users, authorization: users ?? authorization };
-  const accessWriter = users && new AccessWriter(node, users);
+  const accessWriter = users && new AccessWriter(node, users, options.forwarding);
   options.membership.pendingVoters.writer = accessWriter;
-  const coverage = startCoverageRecorder(shutdown, options, accessWriter);
+  const anyWriter = accessWriter ?? new AccessWriter(node, authorization, options.forwarding);
+  const coverage = startCoverageRecorder(shutdown, options, anyWriter);
   const memory = new CallMemory(node, config.limits);
   const activity = new ClientActivity(node);
   const store = new StoreService({
@@ -165,7 +166,7 @@ function accessControlRpcs(
   const { node, authorization, certificates, gossip } = options;
   return [
     ...accessRpcs(node, authorization, accessWriter?.users),
-    ...policyRpcs({ authorization, writer: accessWriter, shared }),
+    ...policyRpcs({ node, authorization, writer: accessWriter, shared }),
     ...subjectRpcs(node, accessWriter, createUserSigner(authorityOf(options)), options.journal),
     ...revocationRpcs(node, accessWriter, () => certificates?.server.content.authorities ?? []),
     ...rotationRpcs(rotation, accessWriter),

@@ -1,11 +1,12 @@
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
+import { drive } from '../security/managed/catch-up.ts';
 import {
   readInstalledVersions,
   writeInstalledVersions,
 } from '../security/managed/installed-versions.ts';
 import { commitKeysRpc, keyChanges } from '../security/managed/key-changes.ts';
-import { createKeyRecovery, fetchKeys, fetchKeysRpc } from '../security/managed/key-exchange.ts';
+import { fetchKeys, fetchKeysRpc, keyRecovery } from '../security/managed/key-exchange.ts';
 import { MemberRotation } from '../security/managed/member-rotation.ts';
 import { sharedKeys } from '../security/managed/shared-keys.ts';
 import { sharedPolicy } from '../security/managed/shared-policy.ts';
@@ -41,7 +42,7 @@ export async function startSharedState(
     ...parts,
     writer,
     items: {
-      policy: sharedPolicy(parts.authorization, audit),
+      policy: sharedPolicy(node, parts.authorization, audit),
       gossipKeys: sharedKeys(gossip, (fingerprints) => fetchKeys(exchange, fingerprints), audit),
     },
     installed: config.managed ? await readInstalledVersions(managed.directory) : {},
@@ -49,16 +50,25 @@ export async function startSharedState(
   });
   const rotation = new MemberRotation(parts);
   if (config.managed !== undefined) {
-    const recoverKeys = createKeyRecovery(exchange, shared);
+    const drivers = [
+      shared.taskFor('policy'),
+      shared.taskFor('gossipKeys'),
+      keyRecovery(exchange, shared),
+      rotation,
+    ].map(drive);
     const poll = (): void => {
       if (!gossip.isOpen) return;
-      shared.poll();
-      rotation.poll();
-      recoverKeys();
+      for (const pollTask of drivers) pollTask();
+      shared.publish();
     };
     const timer = new Interval(poll, limits.pollMs).unref();
     shutdown.add(() => timer.close());
-    shutdown.add(parts.changes.followTrust(poll));
+    shutdown.add(
+      parts.changes.followTrust(() => {
+        shared.enforcePolicy();
+        queueMicrotask(poll);
+      }),
+    );
   }
   const authorities = () => certificates?.peer.content.authorities ?? [];
   return {

@@ -1,6 +1,6 @@
 import type { Random } from '../random.ts';
 
-interface Backoff {
+export interface Backoff {
   readonly initialMs: number;
   readonly maxMs: number;
 }

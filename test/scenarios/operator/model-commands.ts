@@ -19,6 +19,7 @@ import {
   type RotationCommand,
 } from '../../../src/shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { callerNamed } from '../../support/server/fake-ports.ts';
 import type { Advice, ChangeOutcome } from './fleet.ts';
 import type { ModelCluster, ModelMachine } from './model-cluster.ts';
 import type { ModelNode } from './model-node.ts';
@@ -46,7 +47,7 @@ export async function setPolicy(
   }
   for (const member of reached) {
     await reach(member).shared.tryToCatchUp('policy');
-    await reach(member).authorization.replace({ policy }, 'root');
+    await reach(member).authorization.replace({ policy }, callerNamed('root'));
   }
   return isCommitted ? 'committed' : 'local';
 }

@@ -1,9 +1,11 @@
+import { expect } from 'vitest';
 import { mokv } from '../../../src/api/gen/messages.js';
 import type { LoadedConfig } from '../../../src/node/config/load-config.ts';
 import { readKeyFile } from '../../../src/node/gossip/key-file.ts';
 import { type StoredKeyring, storeKeys } from '../../../src/node/gossip/key-queries.ts';
 import { Keyring } from '../../../src/node/gossip/transport/keyring.ts';
 import { noSubjects, type Subjects } from '../../../src/node/kv/subjects.ts';
+import { noTrust } from '../../../src/node/kv/trust.ts';
 import {
   readInstalledVersions,
   writeInstalledVersions,
@@ -43,7 +45,7 @@ const ignore = (): undefined => undefined;
 
 /**
  * Runs the real startup checks, and the real components that change cert-dir. `position` is how much of the history the
- * node has replayed.
+ * node has replayed. After each entry, it checks that the node enforces the newest policy that it has ever had.
  */
 export async function startModelNode(
   loaded: LoadedConfig,
@@ -66,7 +68,7 @@ export async function startModelNode(
     onReloadFailed: ignore,
     onFilesChanged: ignore,
   });
-  const node = createNode(id, around, position);
+  const node = createNode(id, around, position, () => onApplied());
   const tags = new Map<string, string>();
   const gossip = {
     get ownKeys() {
@@ -80,12 +82,21 @@ export async function startModelNode(
   const audit = { recordNodeAction: ignore };
   const shared = new SharedState({
     ...{ ...base, node, managed, gossip, installed, writer: around.writer },
+    readiness: node,
+    loggedTrust: noTrust,
     items: {
-      policy: sharedPolicy(authorization, audit),
+      policy: sharedPolicy(node, authorization, audit),
       gossipKeys: sharedKeys(gossip, async () => around.keysOfPeers(), audit),
     },
     saveInstalled: (versions) => writeInstalledVersions(managed.directory, versions),
   });
+  let newest = installed.policy?.version ?? 0;
+  const onApplied = (): void => {
+    shared.enforcePolicy();
+    newest = Math.max(newest, node.subjects.trust.policy?.version ?? 0);
+    expect(shared.status()?.policy?.version, `the policy in effect on ${id}`).toBe(newest);
+  };
+  onApplied();
   const unwatched = { certificates: undefined, revocations: undefined };
   const rotation = new MemberRotation({ ...base, ...unwatched, node, managed });
   return {
@@ -94,10 +105,11 @@ export async function startModelNode(
     /** Does what the node's timers would. */
     async tick(): Promise<void> {
       await managed.check();
-      shared.poll();
+      shared.publish();
+      await node.readBarrier().catch(ignoreMokvError);
       await shared.catchUp('policy').catch(ignoreMokvError);
       await shared.catchUp('gossipKeys').catch(ignoreMokvError);
-      if (around.leader()) await rotation.catchUp();
+      await rotation.attempt();
     },
 
     async status(): Promise<mokv.v1.StatusResponse> {
@@ -120,7 +132,7 @@ export async function startModelNode(
   };
 }
 
-function createNode(id: string, around: NodeEnvironment, start: number): LocalNode {
+function createNode(id: string, around: NodeEnvironment, start: number, onApplied: () => void) {
   let position = start;
   const node = {
     id,
@@ -128,6 +140,7 @@ function createNode(id: string, around: NodeEnvironment, start: number): LocalNo
     // Long enough that no wait ends early on a busy machine.
     electionTimeoutMs: 60_000,
     isDiverged: false,
+    hasCaughtUp: false,
     get leader() {
       const leader = around.leader();
       return leader === undefined ? undefined : { id: leader, address: leader };
@@ -137,11 +150,15 @@ function createNode(id: string, around: NodeEnvironment, start: number): LocalNo
     },
     async readBarrier() {
       if (around.leader() === undefined) throw notLeaderError(undefined);
-      position = around.history.length - 1;
+      while (position < around.history.length - 1) {
+        position += 1;
+        onApplied();
+      }
+      node.hasCaughtUp = true;
     },
     status: () => ({
       raft: { configuration: { servers: around.memberNames().map((name) => ({ id: name })) } },
     }),
   };
-  return node as unknown as LocalNode;
+  return node as unknown as LocalNode & { readonly hasCaughtUp: boolean };
 }

@@ -27,7 +27,7 @@ const limits = {
 /** The key prefixes that each user can read. */
 export const users = { root: [''], limited: ['k0', 'k2', 'quiet', 'x0', 'x/1', 'x/30'] } as const;
 
-const policy = await compilePolicy({
+const policy = compilePolicy({
   modelFile: 'model.conf',
   model: modelText,
   policyFile: 'policy.csv',
@@ -80,7 +80,12 @@ export class ServedWatch {
     this.#roomSinceMs = world.scheduler.now;
     if (request.fromRevision > 0) this.#changes = this.#changesAfter(request.fromRevision - 1);
     this.#connection = new Connection(caller.unreadMax, (bytes, read) => this.#sent(bytes, read));
-    const right = new ReadPermission({ policy }, user, namedRange(request.range), 'omit');
+    const right = new ReadPermission(
+      { policy },
+      { user, reauthorize: () => undefined },
+      namedRange(request.range),
+      'omit',
+    );
     this.#call = new WatchCall(process, right, request, this.#connection.stream);
     process.run(() => {
       process.call(

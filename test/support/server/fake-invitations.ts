@@ -4,6 +4,7 @@ import type { ClusterUsers } from '../../../src/node/server/access/users/cluster
 import { AccessWriter } from '../../../src/node/server/administration/access-writer.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { loadAuthority } from '../../../src/pki/authority.ts';
+import { noMembers } from './fake-ports.ts';
 import type { TestAuthority } from './tls-identities.ts';
 
 interface ServerParts extends Pick<InvitationParts, 'node' | 'gossip' | 'audit'> {
@@ -34,6 +35,6 @@ export function fakeInvitationRpcs({ node, gossip, audit, authority, users }: Se
       readMemberFiles: async () => files,
       describePolicyDifference: () => undefined,
     },
-    new AccessWriter(node, users),
+    new AccessWriter(node, users, noMembers),
   );
 }

@@ -202,8 +202,18 @@ export function lazyAuthorization(opened: () => Authorization): Authorization {
     files: () => opened().files(),
     compile: (rules) => opened().compile(rules),
     replace: (rules, author) => opened().replace(rules, author),
+    activate: (rules, author) => opened().activate(rules, author),
+    save: () => opened().save(),
     close: () => undefined,
   };
+}
+
+/** For a single node, which has no other member to call. */
+export const noMembers = { execute: () => Promise.reject(new Error('there is no other member')) };
+
+/** A caller whose access is never withdrawn. */
+export function callerNamed(user: string) {
+  return { user, reauthorize: () => undefined };
 }
 
 /** The test server is unmanaged, so its policy and gossip keys are its own. */

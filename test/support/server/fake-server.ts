@@ -69,7 +69,7 @@ const limits = {
   watchesMax: 100,
 } as const;
 
-const authorization = await allowAll();
+const authorization = allowAll();
 
 /** Creates a home directory with the files from `mokv cert init`: ca.pem, server.pem, root-client.pem and so on. */
 export async function createIdentities(): Promise<string> {

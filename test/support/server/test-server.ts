@@ -66,6 +66,7 @@ import {
   FakeMembership,
   lazyAuthorization,
   localKeyChanges,
+  noMembers,
   serviceLimits,
   unsharedState,
 } from './fake-ports.ts';
@@ -163,7 +164,7 @@ export class TestServer {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
       ...{ alarms: this.alarms, coverage: { current: undefined } },
     };
-    const writer = new AccessWriter(node, this.users);
+    const writer = new AccessWriter(node, this.users, noMembers);
     const rpcs = [
       ...kvRpcs(store),
       ...keysRpcs({ store, statistics }),
@@ -197,7 +198,7 @@ export class TestServer {
       ),
       ...snapshotRpcs(operators),
       ...accessRpcs(node, this.#access, this.users),
-      ...policyRpcs({ authorization: this.#access, writer, shared: unsharedState }),
+      ...policyRpcs({ node, authorization: this.#access, writer, shared: unsharedState }),
       ...subjectRpcs(node, writer, authority.userSigner, journal),
       ...revocationRpcs(node, writer, () => [new X509Certificate(authority.certificatePem)]),
       ...gossipRpcs(this.gossip, localKeyChanges),

@@ -1,14 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { MokvError } from '../../../shared/errors.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
 import { isInOtherCluster } from '../../membership/member-tags.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
-import { type Rpc, unary } from '../../server/grpc/rpc.ts';
+import { type Rpc, type ServedCall, unary } from '../../server/grpc/rpc.ts';
 import type { LocalNode } from '../../server/local-node.ts';
 import {
   dismissCoverage,
@@ -25,10 +24,9 @@ interface Pool {
 export class CoverageRecorder {
   readonly #node: LocalNode;
   readonly #pool: Pool;
-  readonly #writer: AccessWriter | undefined;
+  readonly #writer: Pick<AccessWriter, 'commit'>;
 
-  /** `writer` is undefined without TLS. */
-  constructor(node: LocalNode, pool: Pool, writer: AccessWriter | undefined) {
+  constructor(node: LocalNode, pool: Pool, writer: Pick<AccessWriter, 'commit'>) {
     this.#node = node;
     this.#pool = pool;
     this.#writer = writer;
@@ -51,11 +49,14 @@ export class CoverageRecorder {
   /** On the leader, commits the record if it is outdated. */
   async update(): Promise<void> {
     if (isLeader(this.#node) && this.#changeTo(this.current))
-      await this.#commit(() => this.current);
+      await this.#writer.commit(() => ({ trust: this.#changeTo(this.current) }));
   }
 
-  dismiss(): Promise<void> {
-    return this.#commit(() => dismissCoverage(this.current));
+  async dismiss(call: ServedCall): Promise<void> {
+    await this.#writer.commit(
+      () => ({ trust: this.#changeTo(dismissCoverage(this.current)) }),
+      call,
+    );
   }
 
   #observe(): ObservedMember[] {
@@ -77,23 +78,6 @@ export class CoverageRecorder {
     if (backups === undefined || clusterVersion < clusterVersions.sharedState) return undefined;
     return isDeepStrictEqual(backups, subjects.trust.backups) ? undefined : { backups };
   }
-
-  async #commit(decide: () => BackupCoverage | undefined): Promise<void> {
-    if (this.#writer !== undefined) {
-      await this.#writer.commit(() => ({ trust: this.#changeTo(decide()) }));
-      return;
-    }
-    const node = this.#node;
-    await node.readBarrier();
-    const trust = this.#changeTo(decide());
-    if (trust === undefined) return;
-    const change = { version: node.subjects.version, name: '', subject: undefined, loginKey: '' };
-    const { type } = await node.propose({ type: 'setSubject', ...change, trust });
-    if (type === 'done') return;
-    throw new MokvError('UNAVAILABLE', 'the backup record was modified concurrently', {
-      hint: 'nothing was changed; try again',
-    });
-  }
 }
 
 export function dismissBackupsRpc(recorder: CoverageRecorder): Rpc {
@@ -102,8 +86,8 @@ export function dismissBackupsRpc(recorder: CoverageRecorder): Rpc {
     onLeader: true,
     requires: { type: 'cluster', actions: ['admin'] },
     audit: { type: 'admin' },
-    handle: async () => {
-      await recorder.dismiss();
+    handle: async (_, call) => {
+      await recorder.dismiss(call);
       return {};
     },
   });

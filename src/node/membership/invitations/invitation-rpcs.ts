@@ -43,7 +43,7 @@ export function invitationRpcs(parts: InvitationParts, writer: AccessWriter | un
         type: 'admin',
         objectOf: ({ id }) => (isInvitationId(id) ? { invitation: id } : {}),
       },
-      handle: (request) => requireService().revoke(request),
+      handle: (request, call) => requireService().revoke(request, call),
     }),
     // The service audits this method itself, because unauthenticated clients could otherwise flood the audit log.
     unary({

@@ -94,7 +94,7 @@ export class InvitationService {
       this.#checkRotation(latestRotation(trust, authority.certificate), authority);
       const removeInvitations = makeRoom([...trust.invitations.values()], timeMs);
       return { trust: { invitations: [invitation], removeInvitations } };
-    });
+    }, call);
     call.auditDetail = {
       invitation: invitationIdOf(invitation.serial),
       serial: invitation.serial,
@@ -132,7 +132,10 @@ export class InvitationService {
     return { invitations: all.filter(({ expiresMs }) => expiresMs > timeMs).map(toMessage) };
   }
 
-  async revoke({ id }: mokv.v1.RevokeInvitationRequest): Promise<mokv.v1.IInvitationResponse> {
+  async revoke(
+    { id }: mokv.v1.RevokeInvitationRequest,
+    call: ServedCall,
+  ): Promise<mokv.v1.IInvitationResponse> {
     const hint = "list invitation IDs with 'mokv invite list'";
     if (!isInvitationId(id))
       throw new MokvError('INVALID_ARGUMENT', 'an invitation ID must be 12 hexadecimal digits', {
@@ -144,7 +147,7 @@ export class InvitationService {
       if (found === undefined)
         throw new MokvError('NOT_FOUND', `invitation ${id} not found`, { hint });
       return { revoked: found, trust: { removeInvitations: [found.serial] } };
-    });
+    }, call);
     const warning = `${revoked.usedBy} has already used this invitation and holds the CA key; to lock it out, remove the member and rotate the CA`;
     return { invitation: toMessage(revoked), warnings: revoked.usedBy === '' ? [] : [warning] };
   }

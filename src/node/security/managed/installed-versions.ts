@@ -6,7 +6,9 @@ import { readSmallText } from '../../../shared/files/small-file.ts';
 import { tryParseJson } from '../../../shared/formats/json.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 
-const versionSchema = z.object({ version: z.int(), digest: z.string() }).optional();
+const versionSchema = z
+  .object({ version: z.int(), digest: z.string(), clusterId: z.string().optional() })
+  .optional();
 
 const fileSchema = z.object({ policy: versionSchema, gossipKeys: versionSchema });
 
@@ -27,6 +29,6 @@ export function writeInstalledVersions(
   versions: InstalledVersions,
 ): Promise<void> {
   const path = join(certDir, installedFileName);
-  const content = JSON.stringify(versions);
+  const content = JSON.stringify(fileSchema.parse(versions));
   return withConfigurationFile(path, () => replaceFiles({ path, content, mode: 0o644 }));
 }

@@ -152,10 +152,11 @@ export function commitKeysRpc(writer: AccessWriter): Rpc {
     method: commitMethod,
     requires: { type: 'cluster', actions: ['admin'] },
     audit: { type: 'unaudited' },
-    handle: async (request) => {
-      await writer.commit(({ subjects }) => ({
-        trust: { gossipKeys: nextKeys(subjects.trust.gossipKeys, request) },
-      }));
+    handle: async (request, call) => {
+      await writer.commit(
+        ({ subjects }) => ({ trust: { gossipKeys: nextKeys(subjects.trust.gossipKeys, request) } }),
+        call,
+      );
       return {};
     },
   });

@@ -1,7 +1,6 @@
 import { sign, verify, type X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import type { mokv } from '../../../api/gen/messages.js';
-import { backoffMs } from '../../../shared/async/backoff.ts';
 import { within } from '../../../shared/async/within.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { fingerprintOf } from '../../../shared/cluster/gossip-keys.ts';
@@ -13,12 +12,12 @@ import { fetchKeysMethod } from '../../server/grpc/forwarded-calls.ts';
 import { callLeader, type LeaderCalls } from '../../server/grpc/leader-calls.ts';
 import { type Rpc, unary } from '../../server/grpc/rpc.ts';
 import type { LocalNode } from '../../server/local-node.ts';
+import type { CatchUpTask } from './catch-up.ts';
 import type { OwnKeys } from './shared-keys.ts';
 import type { SharedState } from './shared-state.ts';
 
 const limits = {
   fetchMs: 2000,
-  /** The first delay lets a member that has just started hear from the others. */
   cutOffRetry: { initialMs: 4000, maxMs: 60_000 },
 } as const;
 
@@ -43,27 +42,26 @@ export async function fetchKeys(
 }
 
 /**
- * Returns a function to poll, which fetches newer keys while the node hears from no member. The leader learns a new
- * address through gossip, so a member that has missed a key change and moved would otherwise never get the log.
+ * Fetches newer keys while the node hears from no member. The leader learns a new address through gossip, so a member
+ * that has missed a key change and moved would otherwise never get the log.
  */
-export function createKeyRecovery(parts: KeyExchangeParts, shared: SharedState): () => void {
-  let [retries, dueMs] = [0, Number.POSITIVE_INFINITY];
-  const recover = async (installedVersion: number): Promise<void> => {
-    for await (const [primary, ...others] of askMembers(parts, { installedVersion })) {
-      // Once there is a leader, the log decides.
-      if (parts.node.leader !== undefined) return;
-      if (primary) return parts.gossip.replaceKeys([primary, ...others]);
-    }
-  };
-  return () => {
-    const copy = parts.node.leader === undefined ? shared.copyOf('gossipKeys') : undefined;
-    if (!copy || shared.compareWithMembers('gossipKeys').some((one) => one !== undefined)) {
-      [retries, dueMs] = [0, Number.POSITIVE_INFINITY];
-    } else if (retries === 0 || performance.now() >= dueMs) {
-      if (retries > 0) void recover(copy.installed?.version ?? 0).catch(ignoreMokvError);
-      dueMs = performance.now() + backoffMs(limits.cutOffRetry, retries);
-      retries += 1;
-    }
+export function keyRecovery(parts: KeyExchangeParts, shared: SharedState): CatchUpTask {
+  const isCutOff = (): boolean =>
+    parts.node.leader === undefined &&
+    shared.compareWithMembers('gossipKeys').every((one) => one === undefined);
+  return {
+    retry: limits.cutOffRetry,
+    target: () => (shared.copyOf('gossipKeys') && isCutOff()) || undefined,
+    attempt: async (retries) => {
+      // The first delay lets a member that has just started hear from the others.
+      if (retries === 0) return;
+      const installedVersion = shared.copyOf('gossipKeys')?.installed?.version ?? 0;
+      for await (const [primary, ...others] of askMembers(parts, { installedVersion })) {
+        // Once there is a leader, the log decides.
+        if (parts.node.leader !== undefined) return;
+        if (primary) return parts.gossip.replaceKeys([primary, ...others]);
+      }
+    },
   };
 }
 

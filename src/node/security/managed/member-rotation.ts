@@ -17,11 +17,12 @@ import type { RotatingMember } from '../../server/administration/rotation-servic
 import type { LocalNode } from '../../server/local-node.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import type { Revocations } from '../tls/revocations.ts';
+import type { CatchUpTask } from './catch-up.ts';
 import type { ManagedNode } from './managed-node.ts';
 import { nextRotationAction, type RotationAction } from './rotation-action.ts';
 
 const limits = {
-  retryMs: 5000,
+  retry: { initialMs: 5000, maxMs: 5000 },
 } as const;
 
 export interface MemberRotationOptions {
@@ -34,10 +35,10 @@ export interface MemberRotationOptions {
 }
 
 /** Applies the cluster's CA rotation steps to this node: on request, or by itself if it missed the request. */
-export class MemberRotation implements RotatingMember {
+export class MemberRotation implements RotatingMember, CatchUpTask {
+  readonly retry = limits.retry;
   readonly #options: MemberRotationOptions;
   readonly #runSerially = serialQueue();
-  #lastPoll: { readonly rotation: ClusterRotation; readonly retryAtMs: number } | undefined;
   #applied: ClusterRotation | undefined;
   #loggedFailure = '';
   #progress: mokv.v1.IRotationProgress | null = null;
@@ -46,17 +47,12 @@ export class MemberRotation implements RotatingMember {
     this.#options = options;
   }
 
-  /** Starts applying a step that this node has missed. Costs no I/O if there is none. */
-  poll(): void {
-    const { leader, subjects } = this.#options.node;
-    const { rotation } = subjects.trust;
-    if (leader === undefined || rotation === undefined || rotation === this.#applied) return;
-    if (this.#lastPoll?.rotation === rotation && performance.now() < this.#lastPoll.retryAtMs)
-      return;
-    this.#lastPoll = { rotation, retryAtMs: Number.POSITIVE_INFINITY };
-    void this.catchUp().then(() => {
-      this.#lastPoll = { rotation, retryAtMs: performance.now() + limits.retryMs };
-    });
+  /** The step that this node has missed, if it can apply it. */
+  target(): ClusterRotation | undefined {
+    const { node, managed } = this.#options;
+    const { rotation } = node.subjects.trust;
+    const isDue = managed.isManaged && node.leader !== undefined && rotation !== this.#applied;
+    return isDue ? rotation : undefined;
   }
 
   /** The outcome of the last attempt to apply a step. */
@@ -102,11 +98,10 @@ export class MemberRotation implements RotatingMember {
   }
 
   /** Applies the cluster's step if this node has not yet. Never rejects. */
-  async catchUp(): Promise<void> {
-    const { node, managed, log } = this.#options;
-    const { rotation } = node.subjects.trust;
-    if (!managed.isManaged || node.leader === undefined) return;
-    if (rotation === this.#applied) return;
+  async attempt(): Promise<void> {
+    const { log } = this.#options;
+    const rotation = this.target();
+    if (rotation === undefined) return;
     try {
       await this.#withRotation((latest) => this.#apply(latest));
       this.#applied = rotation;
@@ -114,7 +109,7 @@ export class MemberRotation implements RotatingMember {
       // Without a leader, the node cannot tell whether it has missed a step.
       if (error instanceof MokvError && error.code === 'NO_LEADER') return;
       // The key normally arrives moments after this step.
-      if (rotation?.step === distributing) return;
+      if (rotation.step === distributing) return;
       const reason = messageOf(error);
       if (reason !== this.#loggedFailure) log.warn({ reason }, 'CA rotation step not applied');
       this.#loggedFailure = reason;

@@ -1,33 +1,38 @@
 import { gossipTags } from '../../gossip/tags.ts';
 import type { Authorization } from '../../server/access/authorization.ts';
 import { fitsInRequest, policyChange } from '../../server/access/policy-file.ts';
+import type { LocalNode } from '../../server/local-node.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { InstalledVersions } from './installed-versions.ts';
-import type { SharedItem, SharedState } from './shared-state.ts';
+import type { SharedItems, SharedState } from './shared-state.ts';
 
 export function sharedPolicy(
+  node: Pick<LocalNode, 'clusterId'>,
   authorization: Authorization,
   audit: Pick<AuditLog, 'recordNodeAction'>,
-): SharedItem {
+): SharedItems['policy'] {
   return {
     label: 'policy',
     tag: gossipTags.policy,
-    versionIn: ({ policy }) => policy && { version: policy.version, digest: policy.digest },
+    versionIn: ({ policy }) =>
+      policy && {
+        version: policy.version,
+        digest: policy.digest,
+        clusterId: node.clusterId,
+        isInherited: policy.author === '',
+      },
     digest: () => authorization.policy.digest,
-    install: async ({ policy: wanted }) => {
+    install: ({ policy: wanted }) => {
       if (wanted === undefined) return;
-      const { version, author } = wanted;
-      const before = authorization.activeText.policy;
-      await authorization.replace(wanted, author).catch((error: unknown) => {
-        // A read-only file may differ only in comments or order.
-        if (authorization.policy.digest !== wanted.digest) throw error;
-      });
-      const change = policyChange(before, wanted.policy);
-      audit.recordNodeAction('InstallPolicy', { version, ...change });
+      const change = policyChange(authorization.activeText.policy, wanted.policy);
+      authorization.activate(wanted, wanted.author);
+      audit.recordNodeAction('InstallPolicy', { version: wanted.version, ...change });
     },
-    toChange: ({ policy: last }) => {
+    save: () => authorization.save(),
+    toChange: ({ policy: last }, installed) => {
       const { policy, model } = authorization.activeText;
-      const { version = 0, author = '' } = last ?? {};
+      // A restored cluster continues from this member's version, so that the others can tell whose rules are newer.
+      const { version = installed?.version ?? 0, author = '' } = last ?? {};
       const { digest } = authorization.policy;
       return fitsInRequest(policy, model)
         ? { policy: { version, digest, policy, model, author } }
@@ -56,7 +61,7 @@ export async function inheritedState(shared: SharedState): Promise<InheritedStat
   return {
     rules: isCommonEdit ? undefined : policy,
     installed: {
-      policy: { version: policy?.version ?? 0, digest: (policy ?? own).digest },
+      policy: shared.clusterVersionOf('policy') ?? { version: 0, digest: own.digest },
       gossipKeys: keys && (keys.installed ?? { version: 0, digest: keys.digest }),
     },
   };

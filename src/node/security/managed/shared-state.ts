@@ -1,5 +1,4 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { backoffMs } from '../../../shared/async/backoff.ts';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { within } from '../../../shared/async/within.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
@@ -12,8 +11,10 @@ import type { AccessWriter } from '../../server/administration/access-writer.ts'
 import { checkNotDiverged } from '../../server/errors.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
 import type { LocalNode } from '../../server/local-node.ts';
+import type { CatchUpTask } from './catch-up.ts';
 import type { InstalledVersions } from './installed-versions.ts';
 import {
+  type ClusterVersion,
   type Copy,
   type CopyAction,
   type CopyState,
@@ -35,25 +36,35 @@ export type SharedName = keyof InstalledVersions;
 const sharedNames: readonly SharedName[] = ['policy', 'gossipKeys'];
 
 /** Connects something that the members share to the log and to this node's files. */
-export interface SharedItem {
+export interface SharedItem<Installing = Promise<void>> {
   /** For messages. */
   readonly label: string;
   /** The gossip tag in which the members publish their digests. */
   readonly tag: string;
-  versionIn(trust: Trust): Version | undefined;
+  versionIn(trust: Trust): ClusterVersion | undefined;
   /** The digest of this node's copy, or undefined if it uses none. */
   digest(): string | undefined;
   /** Safe to repeat after a crash. */
-  install(trust: Trust): Promise<void>;
+  install(trust: Trust): Installing;
+  /** Writes the files, if `install` does not. */
+  save?(): Promise<void>;
   /** The change that makes this node's copy the cluster's. Undefined if it is too large. */
-  toChange(trust: Trust): TrustChange | undefined;
+  toChange(trust: Trust, installed: Version | undefined): TrustChange | undefined;
+}
+
+export interface SharedItems {
+  readonly policy: SharedItem<void>;
+  readonly gossipKeys: SharedItem;
 }
 
 export interface SharedStateParts {
   readonly node: LocalNode;
   readonly writer: Pick<AccessWriter, 'commit'> | undefined;
   readonly managed: { readonly isMember: boolean };
-  readonly items: Readonly<Record<SharedName, SharedItem>>;
+  readonly items: SharedItems;
+  readonly readiness: { readonly hasCaughtUp: boolean };
+  /** The last changes in the Raft log at startup. */
+  readonly loggedTrust: Trust;
   readonly gossip: {
     setTag(name: string, value: string): void;
     /** Undefined unless the member is alive and has the tag. */
@@ -65,26 +76,27 @@ export interface SharedStateParts {
   saveInstalled(versions: InstalledVersions): Promise<void>;
 }
 
-interface Failure {
-  /** The state that could not be installed. Any change to it ends the backoff. */
-  readonly trust: Trust;
-  readonly retries: number;
-  /** From `performance.now`. */
-  readonly retryAtMs: number;
-}
-
-/** Keeps a managed member's policy and gossip keys at the versions in the Raft log. `shared-copy.ts` has the rules. */
+/**
+ * Keeps a managed member's policy and gossip keys at the versions in the Raft log. `shared-copy.ts` has the rules. The
+ * policy takes effect in memory with its log entry, so it is never older than the data, and the files follow.
+ */
 export class SharedState {
   readonly #parts: SharedStateParts;
-  /** Separate queues, so that a key that cannot be fetched does not delay a policy. */
-  readonly #queues = { policy: serialQueue(), gossipKeys: serialQueue() };
-  readonly #polled = new Set<SharedName>();
-  readonly #failures = new Map<SharedName, Failure>();
+  readonly #runSerially = serialQueue();
+  /** The versions in effect. */
   #installed: InstalledVersions;
+  /** The versions in the files. */
+  #saved: InstalledVersions;
+  /** Whether the policy in effect may be from an entry that this process has yet to apply. */
+  #hasStartupPolicy = true;
 
   constructor(parts: SharedStateParts) {
     this.#parts = parts;
     this.#installed = parts.installed;
+    this.#saved = parts.installed;
+    // The node may have enforced a version that it could not save. Without a quorum, it never applies that entry again.
+    if (parts.managed.isMember) this.#enforce(parts.loggedTrust);
+    this.enforcePolicy();
   }
 
   /** Whether this node follows the cluster's versions. Otherwise, its files are its own. */
@@ -97,55 +109,72 @@ export class SharedState {
     return this.#parts.node.subjects.trust;
   }
 
-  /** Publishes this node's digests, and starts the actions that are due. Costs no I/O if there are none. */
-  poll(): void {
+  /** Must be called as soon as the trust state changes, before another call is served. Never throws. */
+  enforcePolicy(): void {
+    if (this.isFollowing && this.#enforce(this.trust)) this.#hasStartupPolicy = false;
+  }
+
+  /** Publishes this node's digests, and clears the alarms that no longer apply. */
+  publish(): void {
     const { items, gossip, alarms } = this.#parts;
     for (const name of sharedNames) {
       const copy = this.copyOf(name);
       if (copy !== undefined) gossip.setTag(items[name].tag, toTag(copy));
-      if (this.#nextAction(name) === undefined) alarms.clear('not-in-sync', name);
-      else if (this.#mayAttempt(name)) void this.#attempt(name);
+      if (!this.#hasWork(name)) alarms.clear('not-in-sync', name);
     }
   }
 
-  /**
-   * Brings the copy up to date, and resolves with the trust state that it has reached. Acts only after a read barrier,
-   * because a node that replays its log passes through versions that have been withdrawn.
-   */
-  catchUp(name: SharedName): Promise<Trust> {
-    const { node, items, writer } = this.#parts;
-    return this.#queues[name](async () => {
-      await node.readBarrier();
-      checkNotDiverged(node);
-      const { trust } = node.subjects;
-      const action = this.#nextAction(name);
-      if (action === 'install') await this.#install(name, trust);
-      if (action === 'install' || action === 'record') await this.#record(name, trust);
-      if (action === 'adopt')
-        await writer?.commit(({ subjects }) => ({
-          trust:
-            this.#nextAction(name) === action ? items[name].toChange(subjects.trust) : undefined,
-        }));
-      return trust;
-    });
+  taskFor(name: SharedName): CatchUpTask {
+    const canWork = (): boolean => name === 'policy' || this.#parts.node.leader !== undefined;
+    return {
+      retry: limits.retry,
+      target: () => (canWork() && this.#hasWork(name) ? this.trust : undefined),
+      attempt: () => this.catchUp(name),
+    };
   }
 
-  /** Like `catchUp`, for calls that must also work without a quorum. */
+  /** Brings the copy and its files up to date, and resolves with the trust state that they have reached. */
+  catchUp(name: SharedName): Promise<Trust> {
+    const { node, items, writer } = this.#parts;
+    return this.#runSerially(async () => {
+      if (name === 'policy') this.enforcePolicy();
+      // A node that replays its log passes through keys that have been removed.
+      else await node.readBarrier();
+      checkNotDiverged(node);
+      const { trust } = this;
+      await this.#update(name, trust).catch((cause: unknown) => this.#fail(name, cause));
+      if (this.#nextAction(name) === 'adopt')
+        await writer?.commit(() => ({
+          trust:
+            this.#nextAction(name) === 'adopt'
+              ? items[name].toChange(this.trust, this.#installed[name])
+              : undefined,
+        }));
+      return trust;
+    }, name);
+  }
+
+  /** Like `catchUp` after a read barrier, for calls that must also work without a quorum. */
   async tryToCatchUp(name: SharedName): Promise<void> {
     if (!this.isFollowing) return;
-    const waitMs = scaleTimeout(limits.waitMs, this.#parts.node);
+    const { node } = this.#parts;
+    const waitMs = scaleTimeout(limits.waitMs, node);
+    if (name === 'policy') await within(waitMs, node.readBarrier().catch(ignoreMokvError));
     await within(waitMs, this.catchUp(name).catch(ignoreMokvError));
   }
 
   /** Undefined unless the node follows the cluster and uses the item. */
   copyOf(name: SharedName): Copy | undefined {
-    const digest = this.isFollowing ? this.#parts.items[name].digest() : undefined;
-    return digest === undefined ? undefined : { digest, installed: this.#installed[name] };
+    return this.isFollowing ? this.#ownCopyOf(name) : undefined;
   }
 
   stateOf(name: SharedName): CopyState | undefined {
     const copy = this.copyOf(name);
-    return copy && stateOfCopy(this.#clusterVersionOf(name), copy);
+    return copy && stateOfCopy(this.clusterVersionOf(name), copy);
+  }
+
+  clusterVersionOf(name: SharedName): ClusterVersion | undefined {
+    return this.#parts.items[name].versionIn(this.trust);
   }
 
   /** For each other member, whether it has the same copy as this node. Undefined if that is unknown. */
@@ -169,61 +198,85 @@ export class SharedState {
       : null;
   }
 
-  #clusterVersionOf(name: SharedName): Version | undefined {
-    return this.#parts.items[name].versionIn(this.trust);
+  #ownCopyOf(name: SharedName): Copy | undefined {
+    const { items, readiness } = this.#parts;
+    const digest = items[name].digest();
+    const isReplaying = name === 'policy' && this.#hasStartupPolicy && !readiness.hasCaughtUp;
+    const installed = this.#installed[name];
+    return digest === undefined ? undefined : { digest, installed, isReplaying };
   }
 
   #nextAction(name: SharedName): CopyAction | undefined {
     const copy = this.copyOf(name);
     if (copy === undefined) return undefined;
     const isUnanimous = isLeader(this.#parts.node) && this.compareWithMembers(name).every(Boolean);
-    return nextCopyAction(this.#clusterVersionOf(name), copy, isUnanimous);
+    return nextCopyAction(this.clusterVersionOf(name), copy, isUnanimous);
   }
 
-  #mayAttempt(name: SharedName): boolean {
-    const { leader, subjects } = this.#parts.node;
-    const failure = this.#failures.get(name);
-    const isBackingOff = failure?.trust === subjects.trust && performance.now() < failure.retryAtMs;
-    return leader !== undefined && !this.#polled.has(name) && !isBackingOff;
+  #hasWork(name: SharedName): boolean {
+    return this.#nextAction(name) !== undefined || this.#mustSave(name);
   }
 
-  async #attempt(name: SharedName): Promise<void> {
-    this.#polled.add(name);
-    await this.catchUp(name).catch(ignoreMokvError);
-    this.#polled.delete(name);
+  /** A version from the log at startup is saved only once it is known to be committed. */
+  #mustSave(name: SharedName): boolean {
+    const installed = this.#installed[name];
+    const isCommitted = installed?.version === this.clusterVersionOf(name)?.version;
+    return installed !== this.#saved[name] && isCommitted;
   }
 
-  async #install(name: SharedName, trust: Trust): Promise<void> {
-    const { items, alarms, log } = this.#parts;
-    const { label } = items[name];
+  /** Returns whether the policy was replaced. If it is unusable, `catchUp` reports that. */
+  #enforce(trust: Trust): boolean {
+    const { policy } = this.#parts.items;
+    const copy = this.#ownCopyOf('policy');
+    if (!copy || stateOfCopy(policy.versionIn(trust), copy) !== 'behind') return false;
     try {
-      await items[name].install(trust);
-    } catch (cause) {
-      const error =
-        cause instanceof MokvError ? cause : new MokvError('CONFIG', messageOf(cause), { cause });
-      const retries = (this.#failures.get(name)?.retries ?? -1) + 1;
-      const retryAtMs = performance.now() + backoffMs(limits.retry, retries);
-      this.#failures.set(name, { trust, retries, retryAtMs });
-      alarms.raise({
-        kind: 'not-in-sync',
-        subject: name,
-        message: `cannot install the cluster's ${label}: ${error.message}`,
-        remedy: error.hint ?? 'make the file writable by the node, which retries automatically',
-      });
-      throw error;
+      policy.install(trust);
+      this.#onInstalled('policy', trust, 'install');
+      return true;
+    } catch (error) {
+      return ignoreMokvError(error) ?? false;
     }
-    this.#failures.delete(name);
-    alarms.clear('not-in-sync', name);
-    log.info({ version: items[name].versionIn(trust)?.version }, `cluster ${label} installed`);
   }
 
-  /** A failure is harmless while the node runs. After a restart, it installs the version again. */
-  async #record(name: SharedName, trust: Trust): Promise<void> {
-    const { items, log, saveInstalled } = this.#parts;
-    this.#installed = { ...this.#installed, [name]: items[name].versionIn(trust) };
-    await saveInstalled(this.#installed).catch((error: unknown) =>
+  async #update(name: SharedName, trust: Trust): Promise<void> {
+    const { items, alarms, log, saveInstalled } = this.#parts;
+    const action = this.#nextAction(name);
+    if (action === 'install') await items[name].install(trust);
+    if (action === 'install' || action === 'record') this.#onInstalled(name, trust, action);
+    if (!this.#mustSave(name)) return;
+    const version = this.#installed[name];
+    await items[name].save?.();
+    alarms.clear('not-in-sync', name);
+    this.#saved = { ...this.#saved, [name]: version };
+    // A failure is harmless while the node runs. After a restart, it installs the version again.
+    await saveInstalled(this.#saved).catch((error: unknown) =>
       log.warn({ reason: messageOf(error) }, 'installed version not saved'),
     );
+  }
+
+  #onInstalled(name: SharedName, trust: Trust, action: CopyAction): void {
+    const { items, log } = this.#parts;
+    const installed = items[name].versionIn(trust);
+    this.#installed = { ...this.#installed, [name]: installed };
+    if (action === 'install')
+      log.info({ version: installed?.version }, `cluster ${items[name].label} installed`);
+  }
+
+  #fail(name: SharedName, cause: unknown): never {
+    const error =
+      cause instanceof MokvError ? cause : new MokvError('CONFIG', messageOf(cause), { cause });
+    const { label } = this.#parts.items[name];
+    const problem =
+      this.stateOf(name) === 'behind'
+        ? `cannot install the cluster's ${label}`
+        : `enforces the cluster's ${label}, but cannot save it`;
+    this.#parts.alarms.raise({
+      kind: 'not-in-sync',
+      subject: name,
+      message: `${problem}: ${error.message}`,
+      remedy: error.hint ?? 'make the file writable by the node, which retries automatically',
+    });
+    throw error;
   }
 }
 

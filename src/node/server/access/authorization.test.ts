@@ -4,14 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { advanceUntil, fakeClockForEachTest } from '../../../../test/support/fake-clock.ts';
+import { callerNamed } from '../../../../test/support/server/fake-ports.ts';
 import { modelText } from '../../../pki/default-acl.ts';
 import type { MokvError } from '../../../shared/errors.ts';
-import {
-  type Authorization,
-  noKeyAccessError,
-  openAuthorization,
-  permissionDenied,
-} from './authorization.ts';
+import { type Authorization, openAuthorization } from './authorization.ts';
+import { noKeyAccessError, permissionDenied } from './denials.ts';
 
 fakeClockForEachTest();
 
@@ -150,7 +147,7 @@ describe('openAuthorization', () => {
         model: modelWithAll,
         refusal: `cannot read ${files[name]}: no such file or directory`,
       });
-      await opened.replace({ policy, model: modelWithAll }, 'root');
+      await opened.replace({ policy, model: modelWithAll }, callerNamed('root'));
       expect(await promises.readFile(files[name], 'utf8')).toBe(whole);
       expect(opened.activeRules.refusal).toBeUndefined();
     },
@@ -206,7 +203,7 @@ describe('openAuthorization', () => {
     const opened = await open();
     await promises.writeFile(files.policyFile, `${policyOf('ops')}g, alice, ops\n`);
     await opened.reload();
-    await opened.replace({ policy: policyOf('ops') }, 'ops');
+    await opened.replace({ policy: policyOf('ops') }, callerNamed('ops'));
     expect(opened.activeRules).toMatchObject({ hasAdmin: true, refusal: undefined });
     await promises.writeFile(files.policyFile, `${policyOf('root')}g, alice, root\n`);
     await opened.reload();
@@ -223,7 +220,7 @@ describe('openAuthorization', () => {
   it('reports an external policy change once, and never its own changes', async () => {
     const opened = await open();
     await opened.reload();
-    await opened.replace({ policy: 'p, bob, a, consume\n' }, 'bob');
+    await opened.replace({ policy: 'p, bob, a, consume\n' }, callerNamed('bob'));
     expect(changes).toEqual([]);
     await promises.writeFile(files.policyFile, 'p, eve, a, consume\n');
     await opened.reload();

@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts';
 import { readTextFile } from '../../../shared/files/small-file.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
-import { watchFiles } from './file-watcher.ts';
-import type { Policy, PolicyText } from './policy.ts';
-import { type AccessQuery, hasAdmin } from './policy-explanation.ts';
-import { type Action, clusterObject, formatAction } from './policy-file.ts';
+import { type FileWatcher, watchFiles } from './file-watcher.ts';
+import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
+import { hasAdmin } from './policy-explanation.ts';
+import { clusterObject } from './policy-file.ts';
 import {
   compileRules,
   plannedChanges,
@@ -19,7 +18,7 @@ import {
 } from './rule-files.ts';
 
 export interface AclText extends Omit<PolicyText, 'modelFile'> {
-  /** Why the files on disk were rejected. If set, the other fields hold the active rules instead. */
+  /** Why the files on disk are not in use. If set, the other fields hold the active rules instead. */
   readonly refusal?: string;
 }
 
@@ -70,9 +69,16 @@ export interface Authorization {
   compile(rules: NewRules): Promise<Policy>;
   /**
    * Writes each file atomically and activates the new rules. The caller must have checked that `author` remains an
-   * admin under them. Rejects with CONFIG or FILE_PERMISSION.
+   * admin under them. Rejects with CONFIG or FILE_PERMISSION, or if `author` is no longer authorized.
    */
-  replace(rules: NewRules, author: string): Promise<void>;
+  replace(rules: NewRules, author: { readonly user: string; reauthorize(): void }): Promise<void>;
+  /**
+   * Enforces the rules immediately. They supersede what the files contain now, but not a later edit.
+   * @throws CONFIG
+   */
+  activate(rules: Pick<PolicyText, 'policy' | 'model'>, author: string): void;
+  /** Writes the rules from `activate` to the files, unless an edit has replaced them. Rejects like `replace`. */
+  save(): Promise<void>;
   close(): void;
 }
 
@@ -81,89 +87,183 @@ export interface Authorization {
  * @throws CONFIG if either file is unusable, because a node must not start without a policy.
  */
 export async function openAuthorization(options: AuthorizationOptions): Promise<Authorization> {
-  const { files, log } = options;
-  const watcher = watchFiles([files.modelFile, files.policyFile], () => void onFileChange());
+  const { modelFile, policyFile } = options.files;
+  let authorization: FileAuthorization | undefined;
+  const watcher = watchFiles([modelFile, policyFile], () => void authorization?.onFileChange());
+  const rules = await readRules(options.files).catch((error: unknown) => {
+    watcher.close();
+    throw error;
+  });
+  authorization = new FileAuthorization(options, rules, watcher);
+  await recordActivePolicy(options, rules);
+  const warning = 'nobody may admin the cluster: its members and rules cannot be changed by RPC';
+  if (!authorization.activeRules.hasAdmin) options.log.warn(options.files, warning);
+  return authorization;
+}
+
+class FileAuthorization implements Authorization {
+  readonly #options: AuthorizationOptions;
+  readonly #watcher: FileWatcher;
   /**
    * Names that count as users when checking that the policy still has an admin user: root, and anyone who has replaced
    * the policy through this node. The policy file itself does not distinguish users from roles.
    */
-  const users = new Set(['root']);
-  let rules = await readRules(files).catch((error: unknown) => {
-    watcher.close();
-    throw error;
-  });
-  await recordActivePolicy(options, rules);
-  let refusal: string | undefined;
-  let isAdministered = hasAdmin(rules.policy, users);
-  if (!isAdministered) {
-    log.warn(files, 'nobody may admin the cluster: its members and rules cannot be changed by RPC');
+  readonly #users = new Set(['root']);
+  #rules: Rules;
+  #refusal: string | undefined;
+  #hasAdmin: boolean;
+  /** What the files contain, while they lack the active rules. `policy` is set when they are next read. */
+  #superseded: { policy?: string } | undefined;
+
+  constructor(options: AuthorizationOptions, rules: Rules, watcher: FileWatcher) {
+    this.#options = options;
+    this.#watcher = watcher;
+    this.#rules = rules;
+    this.#hasAdmin = hasAdmin(rules.policy, this.#users);
   }
-  const readNextRules = async (): Promise<Rules> => {
-    const text = await readRuleFiles(files);
-    if (isDeepStrictEqual(text, rules.text)) return rules;
-    const next = await compileRules(text, rules.text.policy);
-    if (!isAdministered || hasAdmin(next.policy, users, rules.policy)) return next;
-    throw noAdminError(files.policyFile);
-  };
-  /** Reloads the rules from disk. `written` is the new text if this node has just written the files itself. */
-  const reloadRules = async (written?: PolicyText) => {
-    const before = rules;
-    rules = await readNextRules().catch((error: unknown) => {
-      refusal = messageOf(error);
-      throw error;
-    });
-    refusal = undefined;
-    isAdministered ||= hasAdmin(rules.policy, users, before.policy);
-    await recordActivePolicy(options, rules);
-    const known = written ?? before.text;
-    if (!isDeepStrictEqual(rules.text, known)) options.onFilesChanged(rules.text, known);
-    log.info(files, 'access control reloaded');
-  };
-  const withFileLock = <Result>(work: () => Promise<Result>) =>
-    withConfigurationFile(files.policyFile, work);
-  const reload = () => withFileLock(() => reloadRules());
-  const onFileChange = () =>
-    reload().catch((error: unknown) => {
-      options.onReloadFailed();
+
+  get policy(): Policy {
+    return this.#rules.policy;
+  }
+
+  get activeRules(): ActiveRules {
+    return { digest: this.policy.digest, refusal: this.#refusal, hasAdmin: this.#hasAdmin };
+  }
+
+  get activeText(): PolicyText {
+    return this.#rules.text;
+  }
+
+  reload(): Promise<void> {
+    return this.#withLock(() => this.#reload());
+  }
+
+  onFileChange(): Promise<void> {
+    const { files, log, onReloadFailed } = this.#options;
+    return this.reload().catch((error: unknown) => {
+      onReloadFailed();
       const hint = error instanceof MokvError ? error.hint : undefined;
       log.error(
         { ...files, reason: messageOf(error), hint },
         'access control not reloaded, the old policy stays',
       );
     });
-  const compile = async ({ policy, model, checkWritable }: NewRules): Promise<Rules> => {
-    const text = { ...files, policy, model: model ?? (await readTextFile(files.modelFile)) };
+  }
+
+  files(): Promise<AclText> {
+    const { files } = this.#options;
+    return this.#withLock(async () => {
+      const next = this.#rulesFor(await readRuleFiles(files));
+      if (next !== this.#rules || this.#superseded === undefined) return next.text;
+      return { ...next.text, refusal: `${files.policyFile} lacks the cluster's policy` };
+    }).catch((error: unknown) => ({ ...this.activeText, refusal: messageOf(error) }));
+  }
+
+  async compile(wanted: NewRules): Promise<Policy> {
+    return (await this.#withLock(() => this.#compile(wanted))).policy;
+  }
+
+  replace(wanted: NewRules, author: Parameters<Authorization['replace']>[1]): Promise<void> {
+    return this.#withLock(async () => {
+      const { text } = await this.#compile(wanted);
+      author.reauthorize();
+      await this.#write(text);
+      this.#users.add(author.user);
+      await this.#reload(text);
+    });
+  }
+
+  activate({ policy, model }: Pick<PolicyText, 'policy' | 'model'>, author: string): void {
+    const text = { ...this.#options.files, policy, model };
+    const rules = { text, policy: compilePolicy(text) };
+    this.#superseded = {};
+    this.#users.add(author);
+    this.#use(rules);
+  }
+
+  save(): Promise<void> {
+    return this.#withLock(async () => {
+      // The watcher may not have noticed an edit since the last attempt.
+      if (this.#superseded !== undefined) await this.#load().catch(ignoreMokvError);
+      if (this.#superseded === undefined) return;
+      const { text } = this.#rules;
+      await this.#write(text).catch(async (error: unknown) => {
+        // A read-only file may differ only in comments or order.
+        const onDisk = await readRules(this.#options.files).catch(ignoreMokvError);
+        if (onDisk?.policy.digest !== this.policy.digest) throw error;
+        this.#superseded = undefined;
+      });
+      await this.#reload(text);
+    });
+  }
+
+  close(): void {
+    this.#watcher.close();
+  }
+
+  #withLock<Result>(work: () => Promise<Result>): Promise<Result> {
+    return withConfigurationFile(this.#options.files.policyFile, work);
+  }
+
+  async #compile({ policy, model, checkWritable }: NewRules): Promise<Rules> {
+    const { files } = this.#options;
+    const active = this.#superseded && this.activeText.model;
+    const text = {
+      ...files,
+      policy,
+      model: model ?? active ?? (await readTextFile(files.modelFile)),
+    };
     // Attribute errors to the submitted policy, not to this node's policy file.
-    const next = await compileRules({ ...text, policyFile: 'the new policy' }, rules.text.policy);
+    const next = compileRules({ ...text, policyFile: 'the new policy' }, this.activeText.policy);
     if (checkWritable) await plannedChanges(text);
     return { ...next, text };
-  };
-  return {
-    get policy() {
-      return rules.policy;
-    },
-    get activeRules() {
-      return { digest: rules.policy.digest, refusal, hasAdmin: isAdministered };
-    },
-    get activeText() {
-      return rules.text;
-    },
-    reload,
-    files: () =>
-      withFileLock(readNextRules).then(
-        ({ text }) => text,
-        (error: unknown) => ({ ...rules.text, refusal: messageOf(error) }),
-      ),
-    compile: async (wanted) => (await withFileLock(() => compile(wanted))).policy,
-    replace: (wanted, author) =>
-      withFileLock(async () => {
-        const { text } = await compile(wanted);
-        await writeChanges(await plannedChanges(text));
-        users.add(author);
-        await reloadRules(text);
-      }),
-    close: () => watcher.close(),
-  };
+  }
+
+  /** Rules that are activated during the write supersede it. */
+  async #write(text: PolicyText): Promise<void> {
+    const before = this.#superseded;
+    await writeChanges(await plannedChanges(text));
+    if (this.#superseded === before) this.#superseded = undefined;
+  }
+
+  async #reload(written?: PolicyText): Promise<void> {
+    await this.#load(written);
+    await recordActivePolicy(this.#options, this.#rules);
+    this.#options.log.info(this.#options.files, 'access control reloaded');
+  }
+
+  /** `written` is the new text if this node has just written the files itself. */
+  async #load(written?: PolicyText): Promise<void> {
+    try {
+      const text = await readRuleFiles(this.#options.files);
+      const [before, next] = [this.#rules, this.#rulesFor(text)];
+      this.#refusal = undefined;
+      if (next === before) return;
+      this.#superseded = undefined;
+      this.#use(next);
+      const known = written ?? before.text;
+      if (!isDeepStrictEqual(text, known)) this.#options.onFilesChanged(text, known);
+    } catch (error) {
+      this.#refusal = messageOf(error);
+      throw error;
+    }
+  }
+
+  /** The rules that apply if the files contain `text`. */
+  #rulesFor(text: PolicyText): Rules {
+    const rules = this.#rules;
+    if (this.#superseded !== undefined) this.#superseded.policy ??= text.policy;
+    if (text.policy === this.#superseded?.policy || isDeepStrictEqual(text, rules.text))
+      return rules;
+    const next = compileRules(text, rules.text.policy);
+    if (!this.#hasAdmin || hasAdmin(next.policy, this.#users, rules.policy)) return next;
+    throw noAdminError(text.policyFile);
+  }
+
+  #use(rules: Rules): void {
+    this.#hasAdmin ||= hasAdmin(rules.policy, this.#users, this.policy);
+    this.#rules = rules;
+  }
 }
 
 /** Logs policy warnings and saves a copy of the newly active policy. Never rejects. */
@@ -187,75 +287,4 @@ function noAdminError(policyFile: string): MokvError {
   return new MokvError('CONFIG', `${policyFile} would leave the cluster without an admin`, {
     hint: `add an admin rule such as "p, root, ${clusterObject}, admin" (the admin check is skipped at startup)`,
   });
-}
-
-type Subjects = Pick<Policy, 'subjects' | 'mayBeStaleFor'>;
-
-/** Builds an error with the user, action and object, and a hint on how to grant the permission. */
-export function permissionDenied(
-  policy: Subjects,
-  user: string,
-  action: Action,
-  object: string,
-): MokvError {
-  const isKey = action === 'produce' || action === 'consume';
-  const what = isKey ? `key ${quoted(object)}` : `the ${object}`;
-  return denialError(policy, { user, action, object }, what);
-}
-
-/** Like `permissionDenied`, for a method that requires the permission on at least one key. */
-export function noKeyAccessError(policy: Subjects, user: string, action: Action): MokvError {
-  const hint = `to grant access to all keys, add to the policy file: p, ${user}, *, ${action}`;
-  return denialError(policy, { user, action, object: '' }, 'any key', hint);
-}
-
-/**
- * Builds a denial error. Uses `mokv user` terms (read, write) for cluster users and policy file terms (consume,
- * produce) for all others.
- */
-export function denialError(
-  policy: Subjects,
-  question: AccessQuery,
-  what: string,
-  policyFileHint?: string,
-): MokvError {
-  const { user, action, object } = question;
-  if (policy.mayBeStaleFor(user)) {
-    const message = `this node is stale and cannot determine whether "${user}" may ${formatAction(action)} ${what}`;
-    return new MokvError('UNAVAILABLE', message, {
-      hint: 'try another server',
-      metadata: { reason: 'behind' },
-    });
-  }
-  const command = grantCommand(policy, question);
-  const hint = command
-    ? `to grant it: ${command}`
-    : (policyFileHint ??
-      `to grant it, add to the policy file: ${policyLine(user, action, object)}`);
-  return new MokvError(
-    'PERMISSION_DENIED',
-    `user "${user}" may not ${command ? formatAction(action) : action} ${what}`,
-    { hint },
-  );
-}
-
-/**
- * Returns the command that grants the permission, or undefined if the user is not a cluster user. The key is included
- * only if it is safe to paste into a shell.
- */
-export function grantCommand(
-  { subjects }: Subjects,
-  { user, action, object }: AccessQuery,
-): string | undefined {
-  const subject = subjects.get(user);
-  if (subject === undefined || action === 'peer') return undefined;
-  const command = `mokv ${subject.isRole ? 'role' : 'user'} grant ${user} --${formatAction(action)}`;
-  if (action === 'admin' || action === 'observe') return command;
-  if (!/^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object)) return `${command} PREFIX/`;
-  return `${command} ${object.endsWith('*') ? `'${object}'` : object}`;
-}
-
-export function policyLine(user: string, action: Action, object: string): string {
-  const plain = /^[^\s",*\p{C}]{1,128}$/u.test(object);
-  return `p, ${user}, ${plain ? object : '<key or prefix*>'}, ${action}`;
 }

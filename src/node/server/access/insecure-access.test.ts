@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
+import { callerNamed } from '../../../../test/support/server/fake-ports.ts';
 import { namedRange } from '../store/key-access.ts';
 import { allowAll, anonymousAuthentication } from './insecure-access.ts';
 
 const noCertificate = { getAuthContext: () => ({}) };
 
 it('treats all callers as one user with full access', async () => {
-  const { policy } = await allowAll();
+  const { policy } = allowAll();
   const user = anonymousAuthentication.userOf(noCertificate);
   expect([
     ...(['produce', 'consume'] as const).map((action) => policy.allowsKey(user, action, 'any/key')),
@@ -17,7 +18,7 @@ it('treats all callers as one user with full access', async () => {
 });
 
 it('its rules can be read and reloaded, and not replaced', async () => {
-  const authorization = await allowAll();
+  const authorization = allowAll();
   await authorization.reload();
   const { policy } = await authorization.files();
   expect(policy.split('\n')).toContain('p, anonymous, cluster, admin');
@@ -26,5 +27,7 @@ it('its rules can be read and reloaded, and not replaced', async () => {
     message: 'this node runs with --insecure, so it has no users or permissions',
   };
   await expect(authorization.compile({ policy })).rejects.toMatchObject(refused);
-  await expect(authorization.replace({ policy }, 'root')).rejects.toMatchObject(refused);
+  await expect(authorization.replace({ policy }, callerNamed('root'))).rejects.toMatchObject(
+    refused,
+  );
 });

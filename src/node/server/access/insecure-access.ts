@@ -19,7 +19,7 @@ export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
  * Fixed policy for a node without TLS: the anonymous user has full access. Using a policy keeps authorization, limits
  * and logging on the same code path as with TLS.
  */
-export async function allowAll(): Promise<Authorization> {
+export function allowAll(): Authorization {
   const text = {
     modelFile: 'the built-in model',
     model: modelText,
@@ -32,7 +32,7 @@ export async function allowAll(): Promise<Authorization> {
       '',
     ].join('\n'),
   };
-  const policy = await compilePolicy(text);
+  const policy = compilePolicy(text);
   return {
     policy,
     activeRules: { digest: policy.digest, refusal: undefined, hasAdmin: true },
@@ -41,6 +41,8 @@ export async function allowAll(): Promise<Authorization> {
     files: async () => text,
     compile: () => Promise.reject(insecureModeError()),
     replace: () => Promise.reject(insecureModeError()),
+    activate: () => undefined,
+    save: async () => undefined,
     close: () => undefined,
   };
 }

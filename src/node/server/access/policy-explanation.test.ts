@@ -15,7 +15,7 @@ p, none, hr/pay, read, allow
 p, none, hr/*, read, deny
 p, writer, hr/pay, write, allow
 `;
-  const policy = await compilePolicy({ policy: text, model, policyFile: '', modelFile: '' });
+  const policy = compilePolicy({ policy: text, model, policyFile: '', modelFile: '' });
   expect(whoCanPartly(policy, { action: 'consume', object: 'hr/' })).toEqual([
     { user: 'most', origin: 'file', allowed: ['*'], denied: ['hr/pay'] },
   ]);

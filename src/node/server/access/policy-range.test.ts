@@ -61,7 +61,7 @@ describe('range permission', () => {
     ['never', { prefix: 'app/' }, false, false],
     ['nobody', {}, false, false],
   ])('for %s on %j: all keys %s, some keys %s', async (user, range, all, some) => {
-    const policy = await compile(policyText, denyModel);
+    const policy = compile(policyText, denyModel);
     expect(policy.allowsRange(user, 'produce', namedRange(range))).toBe(all);
     expect(policy.allowsAnyInRange(user, 'produce', namedRange(range))).toBe(some);
     expect(policy.allowsRange(user, 'consume', namedRange(range))).toBe(false);
@@ -85,7 +85,7 @@ describe('range permission', () => {
         ),
         async (rules, asked, keys) => {
           const lines = rules.map(([of, effect]) => `p, u, ${of}, consume, ${effect}`);
-          const policy = await compile(lines.join('\n'), denyModel);
+          const policy = compile(lines.join('\n'), denyModel);
           const bounds = namedRange(asked);
           const inside = keys.filter((one) => contains(bounds, byteStringOfText(one)));
           const allowed = inside.filter((one) => policy.allowsKey('u', 'consume', one));
@@ -97,11 +97,11 @@ describe('range permission', () => {
   });
 
   it('works with a model that has no deny effect', async () => {
-    const policy = await compile('p, root, *, produce', modelText);
+    const policy = compile('p, root, *, produce', modelText);
     expect(policy.allowsRange('root', 'produce', namedRange({}))).toBe(true);
   });
 });
 
-function compile(policy: string, model: string): Promise<Policy> {
+function compile(policy: string, model: string): Policy {
   return compilePolicy({ modelFile: 'model.conf', model, policyFile: 'policy.csv', policy });
 }

@@ -20,7 +20,7 @@ m = g(r.sub, p.sub) && keyMatch(r.obj, p.obj) && r.act == p.act
 
 describe('Policy', () => {
   it("reads mökv's own policy per key", async () => {
-    const policy = await compile('p, root, *, produce\np, root, *, consume\n');
+    const policy = compile('p, root, *, produce\np, root, *, consume\n');
     expect(policy.allowsKey('root', 'produce', 'any/key')).toBe(true);
     expect(policy.allowsKey('root', 'consume', '*')).toBe(true);
     expect(policy.allowsKey('nobody', 'consume', 'any/key')).toBe(false);
@@ -28,7 +28,7 @@ describe('Policy', () => {
   });
 
   it('grants root key and cluster access in the default policy, but not peer access', async () => {
-    const policy = await compile(policyText);
+    const policy = compile(policyText);
     const actions = ['admin', 'observe', 'peer'] as const;
     expect(actions.map((action) => policy.allowsCluster('root', action))).toEqual([
       true,
@@ -38,13 +38,13 @@ describe('Policy', () => {
   });
 
   it('denies all access when empty', async () => {
-    const policy = await compile('');
+    const policy = compile('');
     expect(policy.allowsKey('root', 'consume', 'a')).toBe(false);
     expect(policy.hasGrant('root')).toBe(false);
   });
 
   it('matches keys literally, with no case folding, path or regex semantics', async () => {
-    const policy = await compile('p, a, x/y, consume\np, a, (a+)+$, consume\np, a, pre/*, consume');
+    const policy = compile('p, a, x/y, consume\np, a, (a+)+$, consume\np, a, pre/*, consume');
     const allowed = (key: string) => policy.allowsKey('a', 'consume', key);
     expect(['x/y', '(a+)+$', 'pre/', 'pre/../x', 'pre/*'].filter(allowed)).toHaveLength(5);
     expect(['x/y/', 'X/y', 'x/./y', 'aaa', 'pre', 'x/', ''].filter(allowed)).toEqual([]);
@@ -53,14 +53,14 @@ describe('Policy', () => {
   });
 
   it('never confuses a key named cluster with the cluster object', async () => {
-    const policy = await compile('p, a, cluster, consume\np, b, cluster, observe');
+    const policy = compile('p, a, cluster, consume\np, b, cluster, observe');
     expect(policy.allowsCluster('a', 'observe')).toBe(false);
     expect(policy.allowsKey('b', 'consume', 'cluster')).toBe(false);
   });
 
   it('reports whether a user has any grant, including through roles', async () => {
     const text = 'p, staff, app/*, consume, allow\np, eve, *, consume, deny\ng, alice, staff';
-    const policy = await compile(text, fullModel);
+    const policy = compile(text, fullModel);
     expect(['alice', 'staff', 'eve', 'nobody'].map((user) => policy.hasGrant(user))).toEqual([
       true,
       true,
@@ -101,7 +101,7 @@ describe('Policy', () => {
             ...rules.map((fields) => ['p', ...fields].join()),
             ...groupings.map((fields) => ['g', ...fields].join()),
           ];
-          const policy = await compile(lines.join('\n'), fullModel);
+          const policy = compile(lines.join('\n'), fullModel);
           for (const [user, action, asked] of questions) {
             const expected = await enforcer.enforce(user, asked, action);
             expect(policy.allowsKey(user, action as 'produce' | 'consume', asked)).toBe(expected);
@@ -114,7 +114,7 @@ describe('Policy', () => {
 
   it('gives Casbin only the matching rule out of 10,000, and caches the decision', async () => {
     const rules = Array.from({ length: 10_000 }, (_, index) => `p, one, key/${index}/*, consume`);
-    const policy = await compile(rules.join('\n'));
+    const policy = compile(rules.join('\n'));
     using enforce = vi.spyOn(Enforcer.prototype, 'enforceSync');
     for (const key of ['key/7/a', 'key/7/b']) {
       expect(policy.allowsKey('one', 'consume', key)).toBe(true);
@@ -129,7 +129,7 @@ describe('Policy', () => {
       `p, one, key/${index}, consume`,
       `p, one, key/${index}/*, consume`,
     ]);
-    const policy = await compile([...rules.flat(), 'p, two, own, consume'].join('\n'));
+    const policy = compile([...rules.flat(), 'p, two, own, consume'].join('\n'));
     policy.allowsKey('one', 'consume', 'builds the index');
     const objectsRead = new Set<string>();
     for (const rule of policy.file.rules) {
@@ -148,6 +148,6 @@ describe('Policy', () => {
   });
 });
 
-function compile(policy: string, model = modelText): Promise<Policy> {
+function compile(policy: string, model = modelText): Policy {
   return compilePolicy({ modelFile: 'model.conf', model, policyFile: 'policy.csv', policy });
 }

@@ -1,4 +1,4 @@
-import { type Assertion, type Enforcer, newEnforcer, newModelFromString } from 'casbin';
+import { type Assertion, Enforcer, newModelFromString } from 'casbin';
 import { invariant } from '../../../shared/invariant.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
@@ -34,17 +34,17 @@ export interface PolicyText {
   readonly policy: string;
 }
 
-/** @throws CONFIG if the model or policy is invalid or unsupported. */
-export async function compilePolicy(text: PolicyText): Promise<Policy> {
+/**
+ * Synchronous, so that a committed policy takes effect before the next log entry is applied.
+ * @throws CONFIG if the model or policy is invalid or unsupported.
+ */
+export function compilePolicy(text: PolicyText): Policy {
   const model = parseAclModel(text.model, text.modelFile);
   const file = parsePolicy(text.policy, text.policyFile, model);
   const { rules, roles } = file;
-  const casbinModel = newModelFromString(model.text);
-  const grouping = [...roles].flatMap(([member, of]) => of.map((role) => [member, role]));
-  if (grouping.length > 0) casbinModel.addPolicies('g', 'g', grouping);
-  const enforcer = await newEnforcer(casbinModel);
-  await enforcer.buildRoleLinks();
-  const names = new Set([...rules.map(({ subject }) => subject), ...grouping.flat()]);
+  const enforcer = new Enforcer();
+  enforcer.setModel(newModelFromString(model.text));
+  const names = new Set([...rules.map(({ subject }) => subject), ...[...roles].flat(2)]);
   const rulesOf = Map.groupBy(rules, (rule) => rule.subject);
   return new Policy({ enforcer, model, file, names, rulesOf, indexes: new Map() }, new Map());
 }
@@ -200,11 +200,9 @@ export class Policy {
 
   #enforce(rules: readonly Rule[], user: string, action: Action, object: string): boolean {
     const { enforcer, model } = this.#compiled;
-    // Casbin sees only the policy file's roles, and the model may not support roles at all. If cluster users or roles
-    // are involved, flatten the roles by assigning every rule directly to the user.
-    const own = this.dependsOnCluster(user) ? user : undefined;
+    // Roles come from both the file and the cluster, so their rules are assigned directly to the user.
     this.#casbinRules.policy = rules.map((rule) => {
-      const fields = [own ?? rule.subject, rule.object, rule.action];
+      const fields = [user, rule.object, rule.action];
       return model.denies ? [...fields, rule.effect] : fields;
     });
     return enforcer.enforceSync(user, object, action);

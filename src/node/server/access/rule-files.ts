@@ -26,11 +26,11 @@ export async function readRuleFiles({ modelFile, policyFile }: RuleFiles): Promi
 }
 
 /**
- * Compiles the rules. Rejects with CONFIG if the policy is empty or is the previous policy (`before`) truncated
+ * Compiles the rules. Throws CONFIG if the policy is empty or is the previous policy (`before`) truncated
  * mid-line, which indicates a failed copy or a full disk.
  */
-export async function compileRules(text: PolicyText, before = ''): Promise<Rules> {
-  const policy = await compilePolicy(text);
+export function compileRules(text: PolicyText, before = ''): Rules {
+  const policy = compilePolicy(text);
   if (policy.file.rules.length === 0) {
     throw new MokvError(
       'CONFIG',

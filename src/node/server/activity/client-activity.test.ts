@@ -41,7 +41,7 @@ async function measure(act: () => void = () => {}): Promise<mokv.v1.IClientsRepo
   act();
   const next = observation.next();
   vi.advanceTimersByTime(clientReportMs);
-  const viewer = { user: 'anonymous', policy: (await allowAll()).policy };
+  const viewer = { user: 'anonymous', policy: allowAll().policy };
   return await node.pacer.run(buildReport(await next, activity.costly.entries, viewer));
 }
 

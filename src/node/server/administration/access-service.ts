@@ -3,7 +3,8 @@ import { accessService } from '../../../api/services.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { redactSecrets } from '../../../shared/text/secret-text.ts';
-import { type Authorization, grantCommand, policyLine } from '../access/authorization.ts';
+import type { Authorization } from '../access/authorization.ts';
+import { grantCommand, policyLine } from '../access/denials.ts';
 import type { Policy } from '../access/policy.ts';
 import {
   type AccessQuery,

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
@@ -15,17 +14,11 @@ import type { TrustChange } from '../../kv/trust.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 import { checkNotDiverged } from '../errors.ts';
-import { isLeader } from '../grpc/leader-calls.ts';
+import { isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { type LocalNode, usableClusterVersion } from '../local-node.ts';
+import { waitUntilEnforced } from './propagation.ts';
 import type { AccessState } from './subject-changes.ts';
-
-const limits = {
-  /** Poll interval while waiting for a user or role change to reach the followers. */
-  propagationPollMs: 10,
-  /** Stop waiting for the followers this long before the call's deadline, to leave time to respond. */
-  responseMarginMs: 250,
-} as const;
 
 /** What to commit atomically. If both `subject` and `trust` are unset, nothing is committed. */
 export interface Decision {
@@ -35,15 +28,17 @@ export interface Decision {
   readonly trust?: TrustChange | undefined;
 }
 
-/** Commits changes to users, roles and the trust state on the leader, one at a time. */
-export class AccessWriter {
-  readonly users: ClusterUsers;
+/** Commits changes to users, roles and the trust state on the leader, one at a time. Without TLS, there are no users. */
+export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUsers> {
+  readonly users: Users;
   readonly #node: LocalNode;
+  readonly #leaderCalls: LeaderCalls;
   readonly #runSerially = serialQueue();
 
-  constructor(node: LocalNode, users: ClusterUsers) {
+  constructor(node: LocalNode, users: Users, leaderCalls: LeaderCalls) {
     this.#node = node;
     this.users = users;
+    this.#leaderCalls = leaderCalls;
   }
 
   /** The cluster version that a decision may rely on. */
@@ -62,7 +57,7 @@ export class AccessWriter {
     return { subjects: this.#node.subjects, policy: this.users.policy, timeMs: Date.now() };
   }
 
-  /** Commits a change for a caller, and waits until it has reached the other nodes. */
+  /** Commits a change for a caller, and waits until the other members enforce it. */
   async write<Result extends Decision>(
     call: ServedCall,
     decide: (state: AccessState) => Result,
@@ -80,19 +75,24 @@ export class AccessWriter {
           call.user,
         );
       return decision;
-    });
-    return { ...result, warnings: await waitForPropagation(this.#node, call) };
+    }, call);
+    const change = { trust: result.trust, policy: this.users.policy, call };
+    return { ...result, warnings: await waitUntilEnforced(this.#node, this.#leaderCalls, change) };
   }
 
   /**
    * Computes a change from the current state and commits it. The log entry holds only the result and the version of the
-   * state that it was computed from.
+   * state that it was computed from. `call` is omitted for the node's own changes.
    */
-  async commit<Result extends Decision>(decide: (state: AccessState) => Result): Promise<Result> {
+  async commit<Result extends Decision>(
+    decide: (state: AccessState) => Result,
+    call?: Pick<ServedCall, 'reauthorize'>,
+  ): Promise<Result> {
     const node = this.#node;
     if (!isLeader(node)) throw notLeaderError(node.leader);
     return await this.#runSerially(async () => {
       const state = await this.readState();
+      call?.reauthorize();
       const decision = decide(state);
       if (decision.subject === undefined && decision.trust === undefined) return decision;
       const outcome = await node.propose({
@@ -112,7 +112,7 @@ export class AccessWriter {
       version: subjects.version,
       name: subject?.name ?? '',
       subject: stored && !this.supportsTrust ? withoutCertificateDetails(stored) : stored,
-      loginKey: subjects.loginKey ? '' : newLoginKey(),
+      loginKey: subject && !subjects.loginKey ? newLoginKey() : '',
       ...(trust && { trust }),
     };
   }
@@ -135,28 +135,5 @@ export class AccessWriter {
         hint: 'revoke tokens, remove users, or move shared rules into a role',
       },
     );
-  }
-}
-
-/**
- * Waits for a user or role change to propagate, because each node authorizes calls from its local copy. A follower is
- * done once it has replicated the change and been contacted since the commit, or is so far behind that it no longer
- * trusts its copy. Near the deadline, resolves with a warning for each pending follower.
- */
-async function waitForPropagation(node: LocalNode, { deadline }: ServedCall): Promise<string[]> {
-  const notifiedAtMs = performance.now() + limits.propagationPollMs;
-  const { appliedIndex } = node.status();
-  for (;;) {
-    const sinceNotifiedMs = performance.now() - notifiedAtMs;
-    const pending = node
-      .status()
-      .raft.peers.filter(
-        ({ isCurrent, matchIndex, lastContactMs = 0 }) =>
-          isCurrent && (matchIndex < appliedIndex || lastContactMs >= sinceNotifiedMs),
-      );
-    if (pending.length === 0 || Date.now() >= deadline - limits.responseMarginMs) {
-      return pending.map(({ id }) => `this change may take a few more seconds to reach ${id}`);
-    }
-    await pause(limits.propagationPollMs);
   }
 }

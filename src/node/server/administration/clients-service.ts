@@ -1,7 +1,6 @@
 import { clusterService } from '../../../api/services.ts';
 import { race } from '../../../shared/async/abort.ts';
-import { type Authorization, permissionDenied } from '../access/authorization.ts';
-import { clusterObject } from '../access/policy-file.ts';
+import type { Authorization } from '../access/authorization.ts';
 import type { ClientActivity, Measurement } from '../activity/client-activity.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -13,22 +12,18 @@ export interface ClientsOptions {
   readonly authorization: Pick<Authorization, 'policy'>;
 }
 
-const actions = ['observe', 'admin'] as const;
-
 /** Streams the load of each client. A reader that falls behind misses intervals, so nothing queues up. */
 export function clientsRpc({ node, activity, authorization }: ClientsOptions): Rpc {
   const { responseSerialize } = clusterService.clients;
   return serverStream({
     method: { ...clusterService.clients, responseSerialize: (report: Buffer) => report },
     isEndless: true,
-    requires: { type: 'cluster', actions },
+    requires: { type: 'cluster', actions: ['observe', 'admin'] },
     handle: async (_, stream, { user }) => {
       using observation = activity.observe();
       let measured: Measurement | undefined = await activity.snapshot();
       while (measured !== undefined) {
         const { policy } = authorization;
-        if (!actions.some((action) => policy.allowsCluster(user, action)))
-          throw permissionDenied(policy, user, actions[0], clusterObject);
         const steps = buildReport(measured, activity.costly.entries, { user, policy });
         const report = responseSerialize(await node.pacer.run(steps));
         await stream.waitForCapacity(report.length);

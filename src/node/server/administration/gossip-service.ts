@@ -105,9 +105,14 @@ function mutatingRpcs(gossip: GossipOperations, keyChanges: KeyChanges): Rpc[] {
       },
       handle: async ({ operation, key }, call) => {
         const known = checkKeys(operation, key);
-        const send = () => gossip.keys(known, key);
+        const send = () => {
+          call.reauthorize();
+          return gossip.keys(known, key);
+        };
         if (known !== 'list') return keyChanges.run({ operation: known, key, call, send });
-        return { answers: await send(), shared: keyChanges.areShared() };
+        const answers = await send();
+        call.reauthorize();
+        return { answers, shared: keyChanges.areShared() };
       },
     }),
     unary({

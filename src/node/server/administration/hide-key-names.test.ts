@@ -4,7 +4,7 @@ import { compilePolicy } from '../access/policy.ts';
 import { hideKeysInEvent } from './hide-key-names.ts';
 
 it('hides keys in events that 0.3.0 saved, which have them only in the text', async () => {
-  const policy = await compilePolicy({
+  const policy = compilePolicy({
     policy: 'p, ops, cluster, observe',
     model: modelText,
     policyFile: '',

@@ -17,11 +17,13 @@ import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { AccessWriter } from './access-writer.ts';
+import { unmanagedWarning } from './propagation.ts';
 
 export interface PolicyServiceOptions {
+  readonly node: { readonly id: string };
   readonly authorization: Authorization;
   /** Undefined on a node without TLS. */
-  readonly writer: Pick<AccessWriter, 'users' | 'commit'> | undefined;
+  readonly writer: Pick<AccessWriter, 'users' | 'write'> | undefined;
   /** On a managed member, tracks the cluster's version of the policy. */
   readonly shared: {
     tryToCatchUp(name: 'policy'): Promise<void>;
@@ -88,6 +90,7 @@ async function setPolicy(
   // Otherwise, an earlier version could still overwrite this edit.
   if (!validateOnly) await shared.tryToCatchUp('policy');
   const { policy: before } = await authorization.files();
+  call.reauthorize();
   // A dry run that sets `expectedDigest` is the preflight check for a real update.
   const checkWritable = !validateOnly || expectedDigest !== '';
   const rules = { policy, model: model ?? undefined, checkWritable };
@@ -95,7 +98,7 @@ async function setPolicy(
   // A managed member may already have installed this policy from the log.
   const expected = [expectedDigest, ...(shared.status() ? [sha256Of(policy)] : [])];
   if (expectedDigest !== '') await checkDigest(authorization, expected);
-  if (!validateOnly) await authorization.replace(rules, call.user);
+  if (!validateOnly) await authorization.replace(rules, call);
   call.auditDetail = policyChange(before, policy);
   return toResponse(options, rules, compiled);
 }
@@ -105,18 +108,19 @@ async function commitPolicy(
   { policy, model }: mokv.v1.CommitPolicyRequest,
   call: ServedCall,
 ): Promise<mokv.v1.ISetPolicyResponse> {
-  const { authorization, shared, writer } = options;
+  const { node, authorization, shared, writer } = options;
   if (writer === undefined) throw insecureModeError();
   await shared.tryToCatchUp('policy');
   const before = authorization.activeText;
   const rules = { policy, model: model ?? before.model };
   const compiled = await validate(options, rules, call.user);
   const contents = { ...rules, digest: compiled.digest, author: call.user };
-  const { trust } = await writer.commit(({ subjects }) => ({
+  const { trust, warnings } = await writer.write(call, ({ subjects }) => ({
     trust: { policy: nextPolicy(subjects.trust.policy, contents) },
   }));
   call.auditDetail = { version: trust.policy.version, ...policyChange(before.policy, policy) };
-  return toResponse(options, rules, compiled);
+  if (shared.status() === null) warnings.push(unmanagedWarning(node.id));
+  return toResponse(options, rules, compiled, warnings);
 }
 
 /** A new version overwrites local edits, so it is needed even if the rules are the same. */
@@ -169,6 +173,7 @@ function toResponse(
   { authorization, writer }: PolicyServiceOptions,
   { policy, model }: NewRules,
   compiled: Policy,
+  warnings: readonly string[] = [],
 ): mokv.v1.ISetPolicyResponse {
   const { subjects } = (writer?.users ?? authorization).policy;
   return {
@@ -181,6 +186,7 @@ function toResponse(
           ({ name }) =>
             `"${name}" is also a cluster user; these rules add to that user's permissions`,
         ),
+      ...warnings,
     ],
     modelTaken: model !== undefined,
   };

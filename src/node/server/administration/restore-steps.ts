@@ -25,6 +25,8 @@ const stepMethod = method(
 export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreStep {
   const { leaderCalls, identity, clientRetries } = call;
   return async (command) => {
+    // The earlier steps change nothing that a client can see.
+    if (command.type === 'finishRestore') call.reauthorize();
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
     // Don't forward the call's deadline. If the restore times out, the cleanup command that discards the partially
     // restored keys must still reach the leader.

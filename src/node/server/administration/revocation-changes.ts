@@ -21,7 +21,6 @@ import {
 import type { Journal } from '../../observability/journal.ts';
 import { findRevocation } from '../access/users/revoked-certificates.ts';
 import type { AuditedCaller, AuditObject } from '../audit.ts';
-import type { LocalNode } from '../local-node.ts';
 import type { AccessState } from './subject-changes.ts';
 
 const limits = {
@@ -127,19 +126,6 @@ export function revokesCaller(
 ): boolean {
   const trust = withTrustChange(noTrust, { revocations });
   return Boolean(sslPeerCertificate && findRevocation({ byName, trust }, user, sslPeerCertificate));
-}
-
-/** Warns about members that may still accept the certificates. They reject cluster users, but not policy file users. */
-export function laggingMemberWarnings(
-  node: Pick<LocalNode, 'status'>,
-  policy: AccessState['policy'],
-  revocations: readonly RevokedCertificate[],
-): string[] {
-  if (!revocations.some(({ user }) => user === '' || policy.isInFile(user))) return [];
-  const lagging = node.status().raft.peers.filter(({ isCurrent }) => !isCurrent);
-  return lagging.map(
-    ({ id }) => `${id} is unreachable or behind, and enforces this only once it has caught up`,
-  );
 }
 
 export function auditedRevocations(revocations: readonly RevokedCertificate[]): AuditObject {

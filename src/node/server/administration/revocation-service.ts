@@ -13,7 +13,6 @@ import type { AccessWriter } from './access-writer.ts';
 import {
   auditedRevocations,
   hasExpired,
-  laggingMemberWarnings,
   planRevocations,
   revokesCaller,
 } from './revocation-changes.ts';
@@ -101,12 +100,7 @@ async function revoke(
   };
   return {
     results,
-    warnings: [
-      ...notes,
-      ...allOf.flatMap((user) => remainingCredentials(node, user)),
-      ...warnings,
-      ...laggingMemberWarnings(node, writer.users.policy, revocations),
-    ],
+    warnings: [...notes, ...allOf.flatMap((user) => remainingCredentials(node, user)), ...warnings],
   };
 }
 

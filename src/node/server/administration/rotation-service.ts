@@ -55,8 +55,10 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
         const { clusterVersion } = writer;
         if (step === canceled && clusterVersion < clusterVersions.sharedState)
           throw clusterVersionError('canceling a CA rotation');
-        const { canceledInvitations } = await writer.commit(({ subjects, timeMs }) =>
-          decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),
+        const { canceledInvitations } = await writer.commit(
+          ({ subjects, timeMs }) =>
+            decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),
+          call,
         );
         return { canceledInvitations };
       },

@@ -21,7 +21,6 @@ import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
 import {
   auditedRevocations,
-  laggingMemberWarnings,
   planInvitationRemoval,
   planRevocations,
   revokeNamesake,
@@ -222,11 +221,7 @@ class SubjectService {
     call.auditDetail = auditedRevocations(revoked);
     return {
       subject: this.#toMessage(subject),
-      warnings: [
-        ...notes,
-        ...warnings,
-        ...laggingMemberWarnings(this.#node, this.#users.policy, revoked),
-      ],
+      warnings: [...notes, ...warnings],
       certificatesRevoked: revoked.length > 0,
       revocationSkipped: isSelf,
     };

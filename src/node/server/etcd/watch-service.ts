@@ -309,6 +309,8 @@ class WatchStream {
     try {
       permit.permission.check();
     } catch (error) {
+      // A revoked credential ends the stream, which the client can resume with a new one.
+      if (error instanceof MokvError && error.code === 'UNAVAILABLE') throw error;
       permit.failed(error);
       this.#cancel(id, { cancelReason: formatCancelReason(error) });
     }

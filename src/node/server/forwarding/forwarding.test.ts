@@ -304,7 +304,7 @@ class TestNode {
       activity: new ClientActivity(new FakeNode()),
       memory: callMemory(),
       authentication: { userOf: () => expect.fail('the user is known') },
-      authorization: await allowAll(),
+      authorization: allowAll(),
       audit: new FakeAudit(),
       record: () => {},
     });

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { Journal } from '../../observability/journal.ts';
-import { permissionDenied } from '../access/authorization.ts';
+import { permissionDenied } from '../access/denials.ts';
 import { createAccessLogger, createDenialRecorder } from './access-log.ts';
 import type { CallRecord } from './call-context.ts';
 

@@ -8,13 +8,11 @@ import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { Subjects } from '../../kv/subjects.ts';
 import type { AuthContext, Authentication } from '../access/authentication.ts';
-import {
-  type Authorization,
-  grantCommand,
-  noKeyAccessError,
-  permissionDenied,
-} from '../access/authorization.ts';
+import type { Authorization } from '../access/authorization.ts';
+import { grantCommand, noKeyAccessError, permissionDenied } from '../access/denials.ts';
+import type { Policy } from '../access/policy.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
 import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
@@ -152,6 +150,10 @@ export class CallContext {
   #isLongLived = false;
   #isForwarded = false;
   #mustForward = false;
+  #requirement: UserRequirement | undefined;
+  /** The state under which the call was last authorized. */
+  #subjects: Subjects | undefined;
+  #policy: Policy | undefined;
   /** Extra fields that the handler adds to the call's audit record. */
   auditDetail: AuditObject | undefined;
   /** Set by the store service, to name the keys of a slow or large call. */
@@ -308,7 +310,10 @@ export class CallContext {
     const user = this.#authenticate(requirement.type);
     if (request instanceof MokvError) throw request;
     if (requirement.type === 'checkedByStore') this.#key = requirement.keyOf?.(request);
-    else checkUser(this.#interceptor, user, requirement);
+    else {
+      this.#requirement = requirement;
+      checkUser(this.#interceptor, user, requirement);
+    }
     this.#checkDeadline();
     this.checkLeader();
     // If this node is too slow to serve reads, redirect the client to the leader. Users with no permissions are not
@@ -316,8 +321,26 @@ export class CallContext {
     const { node, authorization } = this.#interceptor;
     if (isTooSlowForReads && this.#clientRoutesToLeader && authorization.policy.hasGrant(user))
       throw notLeaderError(node.leader);
+    this.#subjects = node.subjects;
+    this.#policy = authorization.policy;
     this.#isAdmitted = true;
     return request;
+  }
+
+  /**
+   * Repeats the credential and permission checks of `admit` if users or rules have changed. After a wait, call it before
+   * changing anything, and after reading anything.
+   * @throws PERMISSION_DENIED, or UNAVAILABLE so that a client with a new credential can resume
+   */
+  reauthorize(): void {
+    const { subjects } = this.#interceptor.node;
+    const { policy } = this.#interceptor.authorization;
+    if (subjects === this.#subjects && policy === this.#policy) return;
+    const revoked = this.#checkRevoked();
+    if (revoked) throw new MokvError('UNAVAILABLE', revoked.message, { hint: revoked.hint });
+    if (this.#requirement) checkUser(this.#interceptor, this.user, this.#requirement);
+    this.#subjects = subjects;
+    this.#policy = policy;
   }
 
   admitUser(requirement: UserRequirement): void {
@@ -352,12 +375,22 @@ export class CallContext {
     if (subject === 'public' && this.#call.getAuthContext().isUnauthenticated) return '';
     if (subject === 'invitation' && this.#call.getAuthContext().isInvitation) return '';
     this.#user = this.#interceptor.authentication.userOf(this.#call);
+    // The connection checked the credential when the headers arrived, which may be long before the request.
+    const revoked = this.#checkRevoked();
+    if (revoked) throw revoked;
     const { client } = this.#call;
     this.#origin = client && this.#interceptor.activity.originOf(client, this.#user);
     checkCluster(this.#interceptor.node, this.#call, subject);
     if (subject !== 'public' && subject !== 'authenticated')
       this.#interceptor.users?.check(this.#user);
     return this.#user;
+  }
+
+  #checkRevoked(): MokvError | undefined {
+    if (this.#user === undefined) return undefined;
+    const auth = this.#call.getAuthContext();
+    const { forwarded } = auth;
+    return this.#interceptor.users?.checkRevoked(this.#user, forwarded?.auth ?? auth, !!forwarded);
   }
 
   #checkDeadline(): void {

@@ -4,7 +4,7 @@ import { clusterService, method } from '../../../api/services.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { AuthContext } from '../access/authentication.ts';
+import type { AuthContext, AuthenticatedCall } from '../access/authentication.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
 import type { Interceptor, UnaryCall } from './call-context.ts';
 import type { Handler } from './call-server.ts';
@@ -39,10 +39,12 @@ export class ForwardedCalls {
     this.memory = interceptor.memory;
     this.#node = interceptor.node;
     this.#ownMemory = interceptor.memory.connect(`node ${interceptor.node.id}`);
-    const userOf: Interceptor['authentication']['userOf'] = (call) =>
-      authenticateForwarded(call.getAuthContext(), interceptor);
     // Clear `leaderCalls` so that a call is never forwarded twice.
-    const own = { ...interceptor, authentication: { userOf }, leaderCalls: undefined };
+    const own = {
+      ...interceptor,
+      authentication: { userOf: forwardedUserOf },
+      leaderCalls: undefined,
+    };
     for (const rpc of rpcs) rpc.register(this, own);
   }
 
@@ -77,20 +79,10 @@ export class ForwardedCalls {
   }
 }
 
-function authenticateForwarded({ forwarded }: AuthContext, { users }: Interceptor): string {
-  const { user, auth } = forwarded ?? {};
+/** `CallContext` checks the credential, because the follower may not have applied its revocation yet. */
+function forwardedUserOf(call: AuthenticatedCall): string {
+  const { user } = call.getAuthContext().forwarded ?? {};
   if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the forwarded call has no user');
-  // The follower accepted a token that is unknown here. Either the follower has not applied its revocation yet, or this
-  // new leader has not applied its creation. Both are temporary, so return a retryable error.
-  if (auth?.token && !users?.hasCredential(auth.token.hash)) {
-    throw new MokvError('UNAVAILABLE', 'the leader does not recognize the token', {
-      hint: 'nothing was changed; the token may have just been revoked',
-    });
-  }
-  // A lagging follower still serves policy file users, and may not have applied the revocation.
-  const revoked =
-    auth?.sslPeerCertificate && !auth.token && users?.revoked.check(user, auth.sslPeerCertificate);
-  if (revoked) throw revoked;
   return user;
 }
 

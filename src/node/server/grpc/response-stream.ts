@@ -35,10 +35,16 @@ interface StreamingCall<Response> {
   once(event: 'cancelled' | 'terminate', listener: () => void): unknown;
 }
 
+interface Guard {
+  reauthorize(): void;
+}
+
 /** Writes a streaming call's responses with backpressure. */
 export class ResponseStream<Response> {
   readonly #call: StreamingCall<Response>;
+  readonly #guard: Guard | undefined;
   readonly #cancelled: Promise<void>;
+  #denial: unknown;
   #unreadBytes = 0;
   #unreadResponses = 0;
   /** Memory reserved for responses that the client has not read yet. */
@@ -48,8 +54,10 @@ export class ResponseStream<Response> {
   #read: PromiseWithResolvers<true> | undefined;
   #capacityWait: Promise<void> | undefined;
 
-  constructor(call: StreamingCall<Response>) {
+  /** `guard` is checked before each response, and cancels the call if it throws. */
+  constructor(call: StreamingCall<Response>, guard?: Guard) {
     this.#call = call;
+    this.#guard = guard;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
     void this.#cancelled.then(() => {
       this.#wake();
@@ -106,9 +114,21 @@ export class ResponseStream<Response> {
     return (this.#unread?.idleMs ?? 0) >= limits.idleMsMax;
   }
 
+  /** Lets the access log and the audit log record why the guard canceled the call. */
+  throwIfDenied(): void {
+    if (this.#denial !== undefined) throw this.#denial;
+  }
+
   /** @returns false if the client is falling behind; await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
     const { transport } = this.#call;
+    try {
+      this.#guard?.reauthorize();
+    } catch (error) {
+      this.#denial = error;
+      transport.cutOff(toCallStatus(error));
+      return true;
+    }
     const huge =
       sizeBytes > sizes.largeBytesMax
         ? transport.memory.forResponse(sizeBytes).take(sizeBytes).dependOn(transport)

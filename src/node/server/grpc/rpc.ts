@@ -104,6 +104,8 @@ interface ServerStreamRpc<Request, Response> extends Declaration<Request, Respon
 
 /** Defines a server-streaming method. */
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
+  // The store service reauthorizes the streams of keys.
+  const isGuarded = rpc.requires.type === 'cluster';
   return defineRpc(rpc, (interceptor, audit) => ({
     type: 'serverStream',
     isEndless: rpc.isEndless === true,
@@ -115,11 +117,12 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
           rpc.awaitsLog?.(received);
         const request = context.admit(rpc.requires, received, isTooSlowForReads);
         if (rpc.isEndless) context.markLongLived('watch');
-        const stream = new ResponseStream(call);
+        const stream = new ResponseStream(call, isGuarded ? context : undefined);
         const serve = (): Promise<void> => rpc.handle(request, stream, context);
         await (rpc.awaitsLog?.(request)
           ? retryAcrossElection(interceptor, context, serve)
           : serve());
+        stream.throwIfDenied();
         call.end();
       }),
   }));
@@ -261,6 +264,8 @@ function servedUnary<Request, Response>(
     requires,
     onLeader,
     isIdempotent,
+    // The other methods reauthorize themselves, because they must not report a denial after a change.
+    isReadOnly: rpc.audit === undefined || rpc.audit.type === 'unaudited',
     awaitsLog,
     relay,
     handle,
@@ -289,6 +294,7 @@ async function serveUnary<Request, Response>(
   try {
     const request = context.admit(rpc.requires, received, isTooSlowForReads);
     const response = await rpc.handle(request, context);
+    if (rpc.isReadOnly) context.reauthorize();
     call.sendOnly(Array.isArray(response) ? response : rpc.encode(response));
     context.succeeded();
     audit?.(context, received, { response });

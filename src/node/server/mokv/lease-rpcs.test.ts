@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { callerNamed } from '../../../../test/support/server/fake-ports.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService, type Method } from '../../../api/services.ts';
@@ -133,7 +134,7 @@ describe('a lease', () => {
       await set('root', { key: 'app/held', keepTtl: true });
       await server.authorization.replace(
         { policy: policy.replace('p, owner, app/*, produce\n', '') },
-        'admin',
+        callerNamed('admin'),
       );
     });
 

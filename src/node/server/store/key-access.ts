@@ -32,6 +32,8 @@ export interface Caller {
   /** The keys of the caller's latest operation. */
   accesses?: readonly Access[] | undefined;
   readonly memory: Pick<ConnectionMemory, 'reserveForResponse'>;
+  /** @throws if the caller's credential, or its permission to call the method, has been withdrawn */
+  reauthorize(): void;
 }
 
 /** A range, optionally with the form in which the caller specified it, for denial errors and the audit log. */
@@ -66,7 +68,7 @@ export function keyAccessesOf(
     default: {
       const keys = operation.type === 'deleteRange' ? operation : operation.key;
       const name = isIncrement(operation) ? 'increment' : operation.type;
-      return [{ operation: name, keys, writes: true, reads: revealsValue(operation), result }];
+      return [{ operation: name, keys, writes: true, reads: revealsData(operation), result }];
     }
   }
 }
@@ -98,7 +100,9 @@ function txnKeyAccesses(
   return uses;
 }
 
-function revealsValue(write: Write): boolean {
+/** Whether a write's result may depend on a value. */
+export function revealsData(write: Write | Transaction): boolean {
+  if (write.type === 'txn') return true;
   if ('increment' in write || ('returnPrevious' in write && write.returnPrevious)) return true;
   return 'condition' in write && Boolean(write.condition.value);
 }

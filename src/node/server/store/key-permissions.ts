@@ -3,10 +3,11 @@ import { invariant } from '../../../shared/invariant.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
-import { type Authorization, denialError, permissionDenied } from '../access/authorization.ts';
+import type { Authorization } from '../access/authorization.ts';
+import { denialError, permissionDenied } from '../access/denials.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
-import { type KeyAccess, type NamedRange, nameOfRange } from './key-access.ts';
+import { type Caller, type KeyAccess, type NamedRange, nameOfRange } from './key-access.ts';
 
 /**
  * How a range read handles keys that the user may not read. mokv's API omits them. The etcd API rejects the whole
@@ -46,6 +47,7 @@ function allowsAllKeys(policy: Policy, user: string, action: KeyAction, range: K
 export class ReadPermission {
   readonly range: NamedRange;
   readonly #authorization: Pick<Authorization, 'policy'>;
+  readonly #caller: Pick<Caller, 'reauthorize'>;
   readonly #user: string;
   readonly #forbidden: ForbiddenKeys;
   /** The policy at the last `check`, for which `#allowsAll` was computed. */
@@ -54,18 +56,20 @@ export class ReadPermission {
 
   constructor(
     authorization: Pick<Authorization, 'policy'>,
-    user: string,
+    caller: Pick<Caller, 'user' | 'reauthorize'>,
     range: NamedRange,
     forbidden: ForbiddenKeys,
   ) {
     this.range = range;
     this.#authorization = authorization;
-    this.#user = user;
+    this.#caller = caller;
+    this.#user = caller.user;
     this.#forbidden = forbidden;
   }
 
-  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy */
+  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy, or like `reauthorize` */
   check(): void {
+    this.#caller.reauthorize();
     const { policy } = this.#authorization;
     if (policy === this.#checked) return;
     const allowsAll = allowsAllKeys(policy, this.#user, 'consume', this.range);

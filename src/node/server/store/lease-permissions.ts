@@ -54,7 +54,8 @@ export class LeasePermissions {
   }
 
   /** Checks write permission on every key of the lease, yielding to other calls. Rejects with PERMISSION_DENIED. */
-  async checkKeys(user: string, { id, keys }: Lease): Promise<void> {
+  async checkKeys(user: string, lease: Lease): Promise<void> {
+    const { id, keys } = lease;
     const { policy } = this.#authorization;
     if (this.isAdmin(user) || canWriteSpan(policy, user, keys)) return;
     const slices = this.#node.pacer.slices('call');
@@ -62,6 +63,7 @@ export class LeasePermissions {
       if (!policy.allowsKey(user, 'produce', textOf(key))) throw keysDenied(user, id);
       if (slices.isOver()) await slices.next();
     }
+    if (policy !== this.#authorization.policy) await this.checkKeys(user, lease);
   }
 
   /**

@@ -54,12 +54,13 @@ export class StoreLeases {
    * its own limits.
    */
   async grant(
-    { user, origin }: Caller,
+    caller: Caller,
     terms: LeaseRef & { readonly ttlMs: number },
     requestId?: RequestId | null,
   ): Promise<CommandOutcome> {
+    const { user, origin } = caller;
     const grant = { type: 'grantLease', owner: byteStringOfText(user), ...terms } as const;
-    const outcome = await this.#deps.writes.propose(user, commandFor(user, requestId, grant));
+    const outcome = await this.#deps.writes.propose(caller, commandFor(user, requestId, grant));
     if (outcome.type === 'lease') this.#deps.holders.note(outcome.leaseId, origin);
     return outcome;
   }
@@ -71,7 +72,7 @@ export class StoreLeases {
     const known = node.lease(leaseId);
     if (known) await this.#awaitRound(caller, known);
     if ((await this.#findOwned(user, leaseId)) === undefined) throw leaseNotFound();
-    const outcome = await writes.propose(user, { type: 'keepLease', leaseId });
+    const outcome = await writes.propose(caller, { type: 'keepLease', leaseId });
     holders.note(leaseId, origin);
     return expectOutcome(outcome, 'lease');
   }
@@ -114,7 +115,7 @@ export class StoreLeases {
     const command = commandFor(caller.user, requestId, { type: 'revokeLease', leaseId } as const);
     const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
     try {
-      const outcome = expectOutcome(await writes.propose(caller.user, command), 'revoked');
+      const outcome = expectOutcome(await writes.propose(caller, command), 'revoked');
       void this.#auditRevocation(caller, keys, outcome);
       return outcome;
     } catch (error) {

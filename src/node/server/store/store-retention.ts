@@ -41,7 +41,7 @@ export class StoreRetention {
       .map((rule) => ({ ...rule, bytes: kept.bytesIn(rangeOfPrefix(rule.prefix)) }));
   }
 
-  async set({ user }: Caller, setting: RuleSetting): Promise<Outcome<'forgotten'>> {
+  async set(caller: Caller, setting: RuleSetting): Promise<Outcome<'forgotten'>> {
     const { prefix, versions } = setting;
     if (prefix !== '') checkKeySize(prefix);
     if (versions > sizes.versionsMax) {
@@ -49,12 +49,12 @@ export class StoreRetention {
         `cannot retain ${versions} versions per key: the maximum is ${sizes.versionsMax}`,
       );
     }
-    const outcome = await this.#deps.writes.propose(user, { type: 'setRetention', ...setting });
+    const outcome = await this.#deps.writes.propose(caller, { type: 'setRetention', ...setting });
     return expectOutcome(outcome, 'forgotten');
   }
 
-  async purge({ user }: Caller, { start, end }: KeyRange): Promise<Outcome<'forgotten'>> {
-    const outcome = await this.#deps.writes.propose(user, { type: 'purge', start, end });
+  async purge(caller: Caller, { start, end }: KeyRange): Promise<Outcome<'forgotten'>> {
+    const outcome = await this.#deps.writes.propose(caller, { type: 'purge', start, end });
     return expectOutcome(outcome, 'forgotten');
   }
 }

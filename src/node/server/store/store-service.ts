@@ -1,4 +1,4 @@
-import { MokvError } from '../../../shared/errors.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
 import type {
   Command,
@@ -27,6 +27,7 @@ import {
   type NamedRange,
   rangeAccessOf,
   readAccessOf,
+  revealsData,
 } from './key-access.ts';
 import { type AccessResult, auditAccesses, auditsKeys } from './key-audit.ts';
 import { checkAccesses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
@@ -82,7 +83,8 @@ export interface WatchPermit extends Disposable {
 
 /**
  * The store interface shared by all APIs. Each method checks permissions, then limits, runs the operation and audits
- * the result. The API layers only translate messages and errors.
+ * the result. The API layers only translate messages and errors. A read that has waited is authorized again once it has
+ * its data, so that the rules are never older than the data.
  */
 export class StoreService {
   readonly node: LocalNode;
@@ -146,7 +148,7 @@ export class StoreService {
   admit(caller: Caller, operation: TransactionOperation): readonly KeyAccess[] {
     const uses = keyAccessesOf(operation);
     try {
-      checkAccesses(this.#authorization.policy, caller.user, uses);
+      this.#authorize(caller, uses);
       checkOperation(operation);
       return uses;
     } catch (error) {
@@ -205,10 +207,11 @@ export class StoreService {
     const uses = [rangeAccessOf(range)];
     this.#use(caller, uses);
     try {
-      const permission = new ReadPermission(this.#authorization, caller.user, range, 'omit');
+      const permission = new ReadPermission(this.#authorization, caller, range, 'omit');
       permission.check();
       using _slot = await this.lists.takeOrWait(caller.user);
       const read = await this.#reads.view(consistency, range, (key) => permission.allows(key));
+      permission.check();
       using _view = reader && this.node.views.read(treesOf(read.view), reader);
       const result = await send({ ...read, permission, pacer: this.node.pacer });
       auditAccesses(this.#audit, caller, uses, {});
@@ -223,8 +226,9 @@ export class StoreService {
   query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
       const listener = this.#admitWrite(caller, query, { applied, failed });
-      if (listener)
-        this.#reads.query(query, consistency, caller).then(listener.applied, listener.failed);
+      if (listener === undefined) return;
+      const outcome = this.#reads.query(query, consistency, caller);
+      this.#reauthorized(caller, query, outcome).then(listener.applied, listener.failed);
     });
   }
 
@@ -240,15 +244,16 @@ export class StoreService {
 
   /** Callback version of `write`. Writes with the same `sequence` are applied in order. */
   begin(caller: Caller, command: KeyCommand, listener: WriteListener, sequence?: object): void {
-    const admitted = this.#admitWrite(caller, command, listener);
+    const guarded = revealsData(command) ? this.#withholding(caller, command, listener) : listener;
+    const admitted = this.#admitWrite(caller, command, guarded);
     if (admitted) this.#writes.begin(caller.user, command, admitted, sequence);
   }
 
   /** Dry run of a range delete. Requires the same permissions, but is not audited. */
-  async dryRunDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
-    checkAccesses(this.#authorization.policy, user, keyAccessesOf(write));
-    using _slot = this.lists.take(user);
-    const { view } = await this.#reads.view({}, write);
+  async dryRunDeleteRange(caller: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
+    this.#authorize(caller, keyAccessesOf(write));
+    using _slot = this.lists.take(caller.user);
+    const { view } = await this.#reauthorized(caller, write, this.#reads.view({}, write));
     return {
       type: 'deleteRange',
       revision: view.revision,
@@ -258,7 +263,7 @@ export class StoreService {
 
   /** Authorizes a watch on `watchHub`. Watches can run for days, so they are audited when they open. */
   watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
-    const permission = new ReadPermission(this.#authorization, caller.user, range, forbidden);
+    const permission = new ReadPermission(this.#authorization, caller, range, forbidden);
     const record = (error?: unknown): void =>
       auditAccesses(this.#audit, caller, [readAccessOf('watch', range)], { error });
     this.#use(caller, [readAccessOf('watch', range)]);
@@ -292,8 +297,8 @@ export class StoreService {
   }
 
   /** Discards history before this revision. This is an admin action, authorized and audited by the interceptor. */
-  compact({ user }: Caller, revision: number): Promise<CommandOutcome> {
-    return this.#writes.propose(user, { type: 'compact', revision });
+  compact(caller: Caller, revision: number): Promise<CommandOutcome> {
+    return this.#writes.propose(caller, { type: 'compact', revision });
   }
 
   /** Returns the recorded outcome of one of the caller's requests, if it is still retained. */
@@ -325,25 +330,76 @@ export class StoreService {
     this.activity.keysUsed(caller, uses);
   }
 
-  #get<Result extends LookupResult | Promise<LookupResult>>(
-    caller: Caller,
-    key: ByteString,
-    read: () => Result,
-  ): Result | Promise<Awaited<Result>> {
-    this.#use(caller, this.admit(caller, { type: 'get', key }));
-    return this.#audit.reads?.overlaps(key) ? this.#getAudited(caller, key, read) : read();
+  #authorize(caller: Caller, uses: readonly KeyAccess[]): void {
+    caller.reauthorize();
+    checkAccesses(this.#authorization.policy, caller.user, uses);
   }
 
-  #getAudited<Result extends LookupResult | Promise<LookupResult>>(
+  /** Repeats `#authorize` when an admitted read ends. That includes a failure, which may reveal a deletion. */
+  #reauthorized<Result>(
+    caller: Caller,
+    operation: TransactionOperation,
+    read: Promise<Result>,
+  ): Promise<Result> {
+    const { policy } = this.#authorization;
+    const recheck = (): void => {
+      if (policy === this.#authorization.policy) caller.reauthorize();
+      else this.#authorize(caller, keyAccessesOf(operation));
+    };
+    return read.then(
+      (result) => {
+        recheck();
+        return result;
+      },
+      (error: unknown) => {
+        recheck();
+        throw error;
+      },
+    );
+  }
+
+  /** A write that was proposed before a withdrawal may commit after it, but must not return what it has read. */
+  #withholding(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
+    const { policy } = this.#authorization;
+    return {
+      applied: (outcome) => {
+        try {
+          this.#authorize(
+            caller,
+            policy === this.#authorization.policy ? [] : keyAccessesOf(command),
+          );
+        } catch (cause) {
+          const message = `the write may have been applied, but its result is withheld: ${messageOf(cause)}`;
+          return listener.failed(new MokvError('OUTCOME_UNKNOWN', message, { cause }));
+        }
+        listener.applied(outcome);
+      },
+      failed: (error) => listener.failed(error),
+    };
+  }
+
+  #get<Result extends LookupResult>(
     caller: Caller,
     key: ByteString,
-    read: () => Result,
-  ): Promise<Awaited<Result>> {
-    const found = (async (): Promise<Awaited<Result>> => await read())();
-    const record = (result: AccessResult): void =>
-      auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
-    found.then(record, (error: unknown) => record({ error }));
-    return found;
+    read: () => Promise<Result>,
+  ): Promise<Result>;
+  #get(caller: Caller, key: ByteString, read: () => ReturnType<KeyReader>): ReturnType<KeyReader>;
+  #get(
+    caller: Caller,
+    key: ByteString,
+    read: () => LookupResult | Promise<LookupResult>,
+  ): LookupResult | Promise<LookupResult> {
+    const get = { type: 'get', key } as const;
+    this.#use(caller, this.admit(caller, get));
+    if (this.#audit.reads?.overlaps(key)) {
+      const found = this.#reauthorized(caller, get, (async () => await read())());
+      const record = (result: AccessResult): void =>
+        auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
+      found.then(record, (error: unknown) => record({ error }));
+      return found;
+    }
+    const found = read();
+    return found instanceof Promise ? this.#reauthorized(caller, get, found) : found;
   }
 
   /**

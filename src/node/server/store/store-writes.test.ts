@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
+import { callerNamed } from '../../../../test/support/server/fake-ports.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { Command } from '../../kv/commands/command.ts';
@@ -39,17 +40,20 @@ describe('StoreWrites', () => {
         decisions.push(() => resolve(node.apply(command)));
       });
     const writes = new StoreWrites(node, limits, anyLease);
-    const pending = [writes.propose('a', set('1')), writes.propose('a', set('2'))];
-    await expect(writes.propose('a', set('3'))).rejects.toMatchObject({
+    const pending = [
+      writes.propose(callerNamed('a'), set('1')),
+      writes.propose(callerNamed('a'), set('2')),
+    ];
+    await expect(writes.propose(callerNamed('a'), set('3'))).rejects.toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
       message: '2 writes by user "a" are already waiting to commit',
     });
-    pending.push(writes.propose('b', set('4')));
-    pending.push(writes.propose('a', { type: 'keepLease', leaseId: 1 }));
+    pending.push(writes.propose(callerNamed('b'), set('4')));
+    pending.push(writes.propose(callerNamed('a'), { type: 'keepLease', leaseId: 1 }));
     for (const decide of decisions) decide();
     await Promise.all(pending);
     expect(node.commands).toHaveLength(4);
-    const last = writes.propose('a', set('5'));
+    const last = writes.propose(callerNamed('a'), set('5'));
     decisions.at(-1)?.();
     await last;
     expect(node.commands).toHaveLength(5);
@@ -59,7 +63,7 @@ describe('StoreWrites', () => {
     node.proposal = () => Promise.reject(new Error('refused'));
     const writes = new StoreWrites(node, { ...limits, writesPerUserMax: 1 }, anyLease);
     for (const key of ['1', '2', '3']) {
-      await expect(writes.propose('a', set(key))).rejects.toThrow('refused');
+      await expect(writes.propose(callerNamed('a'), set(key))).rejects.toThrow('refused');
     }
   });
 
@@ -96,27 +100,27 @@ describe('StoreWrites', () => {
   it('rejects only writes that add data when the store is full', async () => {
     node.limitStore(12);
     const writes = new StoreWrites(node, limits, anyLease);
-    await writes.propose('a', set('key 1'));
-    await writes.propose('a', set('key 2'));
+    await writes.propose(callerNamed('a'), set('key 1'));
+    await writes.propose(callerNamed('a'), set('key 2'));
     const full = {
       code: 'RESOURCE_EXHAUSTED',
       message: 'the store is full: 20 bytes used, limit is 12',
     };
     const key = byteStringOfText('key 1');
     const txn: Command = { type: 'txn', compares: [], success: [], failure: [] };
-    await expect(writes.propose('a', set('key 1'))).rejects.toMatchObject(full);
+    await expect(writes.propose(callerNamed('a'), set('key 1'))).rejects.toMatchObject(full);
     const value = Buffer.from('');
     const writing = { ...txn, failure: [{ type: 'set', key, value } as const] };
-    await expect(writes.propose('a', writing)).rejects.toMatchObject(full);
+    await expect(writes.propose(callerNamed('a'), writing)).rejects.toMatchObject(full);
     const grant: Command = { type: 'grantLease', ttlMs: 1000, owner: key };
-    await expect(writes.propose('a', grant)).rejects.toMatchObject(full);
+    await expect(writes.propose(callerNamed('a'), grant)).rejects.toMatchObject(full);
     const others: Command[] = [
       txn,
       { type: 'touch', key, ttlMs: 1 },
       { type: 'keepLease', leaseId: 1 },
       { type: 'delete', key },
     ];
-    for (const command of others) await writes.propose('a', command);
-    await writes.propose('a', set('key 3'));
+    for (const command of others) await writes.propose(callerNamed('a'), command);
+    await writes.propose(callerNamed('a'), set('key 3'));
   });
 });

@@ -12,6 +12,7 @@ import type { Command, CommandOutcome, TransactionOperation } from '../../kv/com
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
+import type { Caller } from './key-access.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { validateRequestKey } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
@@ -83,15 +84,18 @@ export class StoreWrites {
   }
 
   /**
-   * Proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached, OUTCOME_UNKNOWN on timeout, or any error
+   * Reauthorizes the caller and proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached, OUTCOME_UNKNOWN on timeout, or any error
    * from `LocalNode.propose`.
    */
-  propose(user: string, command: Command): Promise<CommandOutcome> {
-    return new Promise((applied, failed) => this.begin(user, command, { applied, failed }));
+  propose(caller: Pick<Caller, 'user' | 'reauthorize'>, command: Command): Promise<CommandOutcome> {
+    return new Promise((applied, failed) => {
+      caller.reauthorize();
+      this.begin(caller.user, command, { applied, failed });
+    });
   }
 
   /**
-   * Callback version of `propose`. A rejected write calls the listener synchronously. Writes with the same `sequence`
+   * Callback version of `propose`, for an authorized write. A rejected write calls the listener synchronously. Writes with the same `sequence`
    * are applied in order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {

@@ -32,7 +32,7 @@ async function usersOf(node: Node): Promise<ClusterUsers> {
     'm = g(r.sub, p.sub)',
   );
   const files = { policy, model, policyFile: 'policy', modelFile: 'model' };
-  return new ClusterUsers(node, { policy: await compilePolicy(files) }, true);
+  return new ClusterUsers(node, { policy: compilePolicy(files) }, true);
 }
 
 function apply(node: Node, change: Partial<SubjectChange>): void {

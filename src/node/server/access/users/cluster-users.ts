@@ -2,6 +2,7 @@ import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { noTrust, type Trust } from '../../../kv/trust.ts';
+import type { AuditedCaller } from '../../audit.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
@@ -134,8 +135,29 @@ export class ClusterUsers {
     return this.#credentials.find(this.#node.subjects, hash) !== undefined;
   }
 
+  /** Returns an error if a credential that authenticated a call, here or on a follower, has been revoked. */
+  checkRevoked(
+    user: string,
+    auth: AuditedCaller['auth'],
+    isForwarded: boolean,
+  ): MokvError | undefined {
+    const { token, sslPeerCertificate: certificate } = auth;
+    if (token === undefined) return certificate && this.revoked.check(user, certificate);
+    // A follower may accept tokens by its own setting.
+    if (this.hasCredential(token.hash) && (isForwarded || this.acceptsTokens)) return undefined;
+    const reason = this.invalidReason({ ...token, user, expiresMs: 0 }) ?? 'tokens are disabled';
+    // Retryable, because the client may have a new token, and a new leader may not have applied this one's creation.
+    return new MokvError(
+      'UNAVAILABLE',
+      isForwarded ? 'the leader does not recognize the token' : reason,
+      {
+        hint: 'retry with a valid credential',
+      },
+    );
+  }
+
   /** Returns why a credential is no longer valid, or undefined if it still is. */
-  invalidReason({ user, id, hash, expiresMs }: Credential): string | undefined {
+  invalidReason({ user, id, hash, expiresMs }: Omit<Credential, 'createdMs'>): string | undefined {
     if (this.hasCredential(hash)) {
       if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
       return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;

@@ -100,7 +100,7 @@ describe('cluster rules', () => {
     const model = modelText
       .replace(/^p = .*/m, '$&, eft')
       .replace(/^e = .*/m, '$& && !some(where (p.eft == deny))');
-    const file = await compilePolicy({
+    const file = compilePolicy({
       model,
       modelFile: '',
       policy: 'p, bob, app/a, read, deny',

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { callMemory } from '../../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../../test/support/server/fake-node.ts';
-import { FakeAudit } from '../../../../../test/support/server/fake-ports.ts';
+import { callerNamed, FakeAudit } from '../../../../../test/support/server/fake-ports.ts';
 import { api, type mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
@@ -114,7 +114,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   leader.proposal = async (command) =>
     refuses.includes(leader.commands.length) ? follower.proposal(command) : leader.apply(command);
   const shared = {
-    authorization: await allowAll(),
+    authorization: allowAll(),
     audit: new FakeAudit(),
     activity: new ClientActivity(leader),
   };
@@ -146,7 +146,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const context = contextOf(follower);
   const call = {
     method: keysService.pipeline.path,
-    user: 'anonymous',
+    ...callerNamed('anonymous'),
     peer: '127.0.0.1:1',
     leaderCalls,
     memory: callMemory().connect('app'),

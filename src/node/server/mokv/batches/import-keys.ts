@@ -240,7 +240,9 @@ class KeyImport {
   async #simulate(batch: readonly SetWrite[]): Promise<void> {
     const { node, reads } = this.#context.store;
     await reads.barrierFor(batch.map(({ key }) => rangeOfKey(key)));
-    for (const { key } of batch) {
+    for (const write of batch) {
+      const { key } = write;
+      this.#context.store.admit(this.#call, write);
       const exists = node.get(key) !== undefined || this.#wouldExist.has(key);
       if (this.#ifAbsent && exists) this.#skipped += 1;
       else this.#written += 1;
