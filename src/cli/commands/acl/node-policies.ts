@@ -57,11 +57,10 @@ export async function readPolicies(
   throwFailure(failures.filter((one) => !unreachable.includes(one)));
   const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
-  if (notes.length > 0 && !isManaged)
-    await printNote(
-      run,
-      'skipped nodes keep their policy; run the command again when they are back',
-    );
+  const until = isManaged
+    ? ' until they reach the leader'
+    : '; run the command again when they are back';
+  if (notes.length > 0) await printNote(run, `skipped nodes keep their policy${until}`);
   return policies;
 }
 
@@ -72,7 +71,8 @@ export function versionOf({ has }: NodePolicy): number | undefined {
 
 /**
  * In a managed cluster, commits the policy, so that it also reaches the members that are down. A failure is only a
- * warning, because the nodes' files can still be edited, and must be editable without a quorum.
+ * warning, because the nodes' files can still be edited, and must be editable without a quorum. Resolves with the
+ * version that the members must now be past, or undefined if nothing was committed.
  */
 export async function commitPolicy(
   run: Run,
@@ -82,18 +82,20 @@ export async function commitPolicy(
     wanted,
   }: { readonly nodes: readonly NodePolicy[]; readonly wanted: PolicyChange['wanted'] },
   call: CallLimits,
-): Promise<void> {
-  if (nodes.every((node) => versionOf(node) === undefined)) return;
+): Promise<number | undefined> {
+  const versions = nodes.flatMap((node) => versionOf(node) ?? []);
+  if (versions.length === 0) return undefined;
   // Leave time to write the files.
   const deadline = Math.ceil(Date.now() + (call.deadline - Date.now()) / 3);
   const result = await orFailure(access.commitPolicy(wanted, { ...call, deadline }));
-  if (!(result instanceof MokvError)) return;
+  if (!(result instanceof MokvError)) return Math.max(...versions);
   if (result.code === 'CANCELLED') throw result;
   await printWarning(
     run,
     `the policy is only a local edit on ${nodes.map(({ id }) => id).join(', ')}: ${result.message}`,
     'repeat the command once the cluster has a quorum',
   );
+  return undefined;
 }
 
 /** Updates the nodes sequentially, because nodes on the same machine may share a policy file. */
@@ -107,11 +109,33 @@ export async function writeSequentially<Change extends PolicyChange>(
 }
 
 /**
- * Writes a node's policy, and fails if the policy file has changed since it was read. The exception is a file that
- * already contains the new policy, which happens when nodes share the file. In that case the write is retried, so that
- * this node reloads the file immediately.
+ * Makes sure that a node has the policy. A member that is past `replacedVersion` is not written to, because that edit
+ * could undo a later version. It has the policy from the log, so any problem is only a warning.
  */
 export async function setNodePolicy(
+  access: AccessClient,
+  change: PolicyChange,
+  replacedVersion: number | undefined,
+  call: CallLimits,
+) {
+  const { at, has, wanted } = change;
+  const digest = sha256Of(wanted.policy);
+  const record = { changed: has.digest !== digest || has.refusal !== '', digest };
+  if (replacedVersion !== undefined && versionOf(change) !== undefined) {
+    const now = await orFailure(access.getPolicy({ ...call, at }));
+    if (now instanceof MokvError && now.code === 'CANCELLED') throw now;
+    if (now instanceof MokvError) return { ...record, warnings: [`not confirmed: ${now.message}`] };
+    if ((now.version ?? 0) > replacedVersion)
+      return { ...record, warnings: now.refusal ? [now.refusal] : [] };
+  }
+  return { ...record, ...(await writePolicy(access, change, call)) };
+}
+
+/**
+ * Fails if the policy file has changed since it was read. The exception is a file that already contains the new policy,
+ * which happens when nodes share the file. In that case the write is retried, so that this node reloads it immediately.
+ */
+async function writePolicy(
   access: AccessClient,
   { at, has, wanted }: PolicyChange,
   call: CallLimits,
@@ -120,11 +144,9 @@ export async function setNodePolicy(
     access.setPolicy({ ...wanted, expectedDigest }, { ...call, at });
   const digest = sha256Of(wanted.policy);
   const first = await orFailure(set(has.digest), ['CONDITION_FAILED']);
-  if (first instanceof MokvError) {
-    if ((await access.getPolicy({ ...call, at })).digest !== digest) throw first;
-    return { changed: true, digest, warnings: (await set(digest)).warnings };
-  }
-  return { changed: has.digest !== digest || has.refusal !== '', digest, warnings: first.warnings };
+  if (!(first instanceof MokvError)) return { warnings: first.warnings };
+  if ((await access.getPolicy({ ...call, at })).digest !== digest) throw first;
+  return { changed: true, warnings: (await set(digest)).warnings };
 }
 
 /**

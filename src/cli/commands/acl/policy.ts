@@ -155,14 +155,21 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
   const outcomes = await withClient(run, async (client, call) => {
     const nodes = await readPolicies(run, client, call);
     const { access } = client;
-    const checks = await callEach(nodes, ({ at, has }) =>
-      access.setPolicy({ policy, expectedDigest: has.digest, validateOnly: true }, { ...call, at }),
-    );
+    const wanted = { policy };
+    const checks = await callEach(nodes, async (node) => {
+      const request = { policy, expectedDigest: node.has.digest, validateOnly: true };
+      const { warnings } = await access.setPolicy(request, { ...call, at: node.at });
+      return { ...node, wanted, warnings };
+    });
     throwFailure(checks);
-    await commitPolicy(run, access, { nodes, wanted: { policy } }, call);
-    const changes = nodes.map((node) => ({ ...node, wanted: { policy } }));
+    const replacedVersion = await commitPolicy(run, access, { nodes, wanted }, call);
+    const changes = successesOf(checks).map(({ answer }) => answer);
     return writeSequentially(changes, async (change) => {
-      const record = await setNodePolicy(access, change, call);
+      const result = await setNodePolicy(access, change, replacedVersion, call);
+      const record = {
+        ...result,
+        warnings: [...new Set([...change.warnings, ...result.warnings])],
+      };
       const state = record.changed ? 'set' : 'unchanged';
       return { text: [state, ...record.warnings].join('; '), record };
     });

@@ -61,10 +61,14 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   // Start a new deadline, because the user may have spent a long time at the prompt.
   const outcomes = await withClient(run, async ({ access }, call) => {
     const wanted = { policy: source.has.policy, model: source.has.model };
-    if (!dryRun) await commitPolicy(run, access, { nodes: steps, wanted }, call);
+    const replacedVersion = dryRun
+      ? undefined
+      : await commitPolicy(run, access, { nodes: steps, wanted }, call);
     return writeSequentially(steps, async (step) => {
       const changed = differs(step) && !dryRun;
-      if (changed) await setNodePolicy(access, step, call);
+      const result = changed ? await setNodePolicy(access, step, replacedVersion, call) : undefined;
+      for (const warning of result?.warnings ?? [])
+        await printWarning(run, `${step.id}: ${warning}`);
       return {
         text: changed ? `set as on ${source.id}` : 'unchanged',
         record: { from: source.id, changed, lines: step.lines, dry_run: dryRun || undefined },
