@@ -6,6 +6,8 @@ interface Differences extends Pick<Finding, 'code' | 'severity' | 'check'> {
   readonly noun: string;
   /** By member. */
   readonly digests: ReadonlyMap<string, string>;
+  /** Given if the leader's copy is behind only after a restore from outdated files, which nothing corrects by itself. */
+  readonly leaderId?: string;
   /** The fix for an edit. It leaves the choice to the operator, because an edit may have restored an old file. */
   chooseFix(id: string): string;
 }
@@ -13,7 +15,7 @@ interface Differences extends Pick<Finding, 'code' | 'severity' | 'check'> {
 /** Reports the members of a managed cluster whose access rules or gossip keys differ. */
 export function* copyFindings(
   { behind, current, edited }: SharedCopies,
-  { noun, digests, chooseFix, ...kind }: Differences,
+  { noun, digests, leaderId = '', chooseFix, ...kind }: Differences,
 ): Findings {
   const { groups } = computeAgreement(digests);
   if (groups.length < 2) return;
@@ -27,7 +29,9 @@ export function* copyFindings(
       subjects: lagging,
       what: `the ${noun} on ${lagging.join(', ')} are out of date`,
       evidence,
-      fix: 'a member installs the current ones when it reaches the leader; fix its other findings first',
+      fix: lagging.includes(leaderId)
+        ? chooseFix(current[0] ?? edited[0] ?? leaderId)
+        : 'a member installs the current ones when it reaches the leader; fix its other findings first',
     };
   }
   const subjects = differing.filter((id) => !behind.includes(id));
