@@ -16514,6 +16514,9 @@ export namespace mokv {
 
             /** ForwardedCall program */
             program?: (string|null);
+
+            /** ForwardedCall tokenNeedsSwitch */
+            tokenNeedsSwitch?: (boolean|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -16566,6 +16569,9 @@ export namespace mokv {
 
             /** ForwardedCall program. */
             public program: string;
+
+            /** ForwardedCall tokenNeedsSwitch. */
+            public tokenNeedsSwitch: boolean;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

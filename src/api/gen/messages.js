@@ -43950,6 +43950,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [certificateValidFrom] ForwardedCall certificateValidFrom
              * @property {string|null} [certificateValidTo] ForwardedCall certificateValidTo
              * @property {string|null} [program] ForwardedCall program
+             * @property {boolean|null} [tokenNeedsSwitch] ForwardedCall tokenNeedsSwitch
              */
 
             /**
@@ -44080,6 +44081,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.program = "";
 
             /**
+             * ForwardedCall tokenNeedsSwitch.
+             * @member {boolean} tokenNeedsSwitch
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.tokenNeedsSwitch = false;
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -44135,6 +44144,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.certificateValidTo);
                 if (message.program != null && Object.hasOwnProperty.call(message, "program"))
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.program);
+                if (message.tokenNeedsSwitch != null && Object.hasOwnProperty.call(message, "tokenNeedsSwitch"))
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.tokenNeedsSwitch);
                 return writer;
             };
 
@@ -44226,6 +44237,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 14: {
                             message.program = reader.string();
+                            break;
+                        }
+                    case 15: {
+                            message.tokenNeedsSwitch = reader.bool();
                             break;
                         }
                     default:

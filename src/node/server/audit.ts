@@ -6,6 +6,13 @@ import { contains, intersection, type KeyRange, resolveRangeSpec } from '../kv/k
 /** Identifies the target of an audited action. Never contains stored values or secrets. */
 export type AuditObject = Readonly<Record<string, string | number | boolean | readonly string[]>>;
 
+export interface PresentedToken {
+  readonly id: string;
+  readonly hash: string;
+  /** Whether the node accepted it because of `mokv token enable`, and not because of its own client-auth. */
+  readonly needsSwitch?: boolean;
+}
+
 export interface AuditedCaller {
   /** Undefined when the caller could not be authenticated. */
   readonly user: string | undefined;
@@ -14,7 +21,7 @@ export interface AuditedCaller {
   readonly program?: string;
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
-    readonly token?: { readonly id: string; readonly hash: string } | undefined;
+    readonly token?: PresentedToken | undefined;
     /** The validity dates are empty in calls forwarded by 0.3 and earlier. */
     readonly sslPeerCertificate?:
       | Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'>

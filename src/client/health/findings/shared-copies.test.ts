@@ -35,3 +35,11 @@ it.each([
   );
   expect(found.map(({ fix }) => fix).join()).not.toMatch(/sync|copy/);
 });
+
+it('does not advise waiting if the leader was restored with outdated rules', () => {
+  const found = findings('current 1 old', 'current 2 new', 'current 2 new');
+  expect(found.find(({ code }) => code === 'policies-differ')).toMatchObject({
+    subjects: ['n1'],
+    fix: expect.stringContaining('mokv acl policy get --node n2'),
+  });
+});

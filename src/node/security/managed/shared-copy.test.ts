@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { nextCopyAction, stateOfCopy, type Version } from './shared-copy.ts';
+import {
+  type ClusterVersion,
+  type Copy,
+  nextCopyAction,
+  stateOfCopy,
+  type Version,
+} from './shared-copy.ts';
 
 const at = (version: number, digest: string) => ({ version, digest });
 
@@ -38,4 +44,71 @@ it.each<Row>([
     nextCopyAction(cluster, copy, false),
     nextCopyAction(cluster, copy, true),
   ]).toEqual(expected);
+});
+
+const of = (clusterId: string, version: number, digest: string) => ({ clusterId, version, digest });
+const inherited = (version: number, digest: string) => ({
+  ...of('new', version, digest),
+  isInherited: true,
+});
+const unedited = (installed: Version) => ({ digest: installed.digest, installed });
+const replaying = (installed: Version) => ({ ...unedited(installed), isReplaying: true });
+const edited = { digest: 'edit', installed: of('old', 5, 'b') };
+
+it.each<[string, ClusterVersion, Copy, string, Maybe<string>]>([
+  [
+    'replays an earlier version',
+    of('old', 4, 'a'),
+    replaying(of('old', 5, 'b')),
+    'current',
+    undefined,
+  ],
+  [
+    'replays the same rules in an earlier version',
+    of('old', 4, 'b'),
+    replaying(at(5, 'b')),
+    'current',
+    undefined,
+  ],
+  [
+    'replays a version before its adoption',
+    of('old', 5, 'a'),
+    replaying(of('old', 5, 'b')),
+    'current',
+    undefined,
+  ],
+  ['replays a later version', of('old', 6, 'c'), replaying(of('old', 5, 'b')), 'behind', 'install'],
+  [
+    'replays a recovered cluster',
+    of('new', 4, 'a'),
+    replaying(of('old', 5, 'b')),
+    'behind',
+    'install',
+  ],
+  ['has a record of release 0.5', of('old', 5, 'b'), unedited(at(5, 'b')), 'current', 'record'],
+  ['is the recovered node, with an edit', of('new', 5, 'b'), edited, 'edited', undefined],
+  [
+    'has an edit, and the new cluster reaches its version',
+    of('new', 5, 'c'),
+    edited,
+    'behind',
+    'install',
+  ],
+  [
+    'is newer than the restored node',
+    inherited(4, 'a'),
+    unedited(of('old', 5, 'b')),
+    'current',
+    undefined,
+  ],
+  [
+    'is older than the restored node',
+    inherited(6, 'c'),
+    unedited(of('old', 5, 'b')),
+    'behind',
+    'install',
+  ],
+  ['has another edit than the restored node', inherited(5, 'c'), edited, 'edited', undefined],
+])('never goes back by accident, for a member that %s', (_, cluster, copy, ...expected) => {
+  expect([stateOfCopy(cluster, copy), nextCopyAction(cluster, copy, false)]).toEqual(expected);
 });

@@ -1,3 +1,4 @@
+import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import type { Authorization } from '../../server/access/authorization.ts';
 import { fitsInRequest, policyChange } from '../../server/access/policy-file.ts';
@@ -28,7 +29,12 @@ export function sharedPolicy(
       authorization.activate(wanted, wanted.author);
       audit.recordNodeAction('InstallPolicy', { version: wanted.version, ...change });
     },
-    save: () => authorization.save(),
+    save: () =>
+      authorization.save().catch((cause: unknown) => {
+        const hint =
+          "the node enforces it from memory and retries; make the file writable, or copy 'mokv acl policy get' to it";
+        throw new MokvError('CONFIG', messageOf(cause), { hint, cause });
+      }),
     toChange: ({ policy: last }, installed) => {
       const { policy, model } = authorization.activeText;
       // A restored cluster continues from this member's version, so that the others can tell whose rules are newer.

@@ -265,15 +265,10 @@ export class SharedState {
   #fail(name: SharedName, cause: unknown): never {
     const error =
       cause instanceof MokvError ? cause : new MokvError('CONFIG', messageOf(cause), { cause });
-    const { label } = this.#parts.items[name];
-    const problem =
-      this.stateOf(name) === 'behind'
-        ? `cannot install the cluster's ${label}`
-        : `enforces the cluster's ${label}, but cannot save it`;
     this.#parts.alarms.raise({
       kind: 'not-in-sync',
       subject: name,
-      message: `${problem}: ${error.message}`,
+      message: `cannot install the cluster's ${this.#parts.items[name].label}: ${error.message}`,
       remedy: error.hint ?? 'make the file writable by the node, which retries automatically',
     });
     throw error;

@@ -2,7 +2,7 @@ import type { PeerCertificate } from 'node:tls';
 import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { AuditedCaller } from '../audit.ts';
+import type { AuditedCaller, PresentedToken } from '../audit.ts';
 import { RejectedCredential } from './rejected-credential.ts';
 
 /** The certificate fields that identify the caller. TLS has already verified the chain. */
@@ -13,7 +13,7 @@ export interface AuthContext {
   /** The certificate that the client presented in the TLS handshake. */
   readonly sslPeerCertificate?: PeerCertificate;
   /** The call's validated API or login token. Its user takes precedence over the certificate's. */
-  readonly token?: { readonly user: string; readonly id: string; readonly hash: string };
+  readonly token?: PresentedToken & { readonly user: string };
   /**
    * Set if the error in `refusal` is due to a missing or invalid token. The caller may then still use methods that need
    * no authentication.

@@ -228,6 +228,49 @@ describe('openAuthorization', () => {
     expect(changes).toEqual(['p, eve, a, consume\n']);
   });
 
+  describe('with rules that are activated in memory', () => {
+    const committed = { policy: 'p, bob, a, consume\n', model: modelText };
+    const onDisk = () => promises.readFile(files.policyFile, 'utf8');
+
+    it('enforces them immediately, and overwrites an edit that came before', async () => {
+      const opened = await open();
+      await promises.appendFile(files.policyFile, 'p, eve, a, consume\n');
+      opened.activate(committed, 'root');
+      expect(mayConsume(opened)).toBe(false);
+      await opened.reload();
+      await opened.save();
+      expect([opened.activeText.policy, await onDisk()]).toEqual([
+        committed.policy,
+        committed.policy,
+      ]);
+      expect(changes).toEqual([]);
+    });
+
+    it('keeps them while the files cannot be written, but not after an edit', async () => {
+      const opened = await open();
+      await promises.mkdir(`${files.policyFile}.new`);
+      opened.activate(committed, 'root');
+      await expect(opened.save()).rejects.toThrow();
+      await opened.reload();
+      expect(await opened.files()).toMatchObject({
+        ...committed,
+        refusal: expect.stringContaining('lacks'),
+      });
+      await promises.writeFile(files.policyFile, 'p, eve, a, consume\n');
+      await opened.save();
+      expect([opened.activeText.policy, await onDisk()]).toEqual([...changes, ...changes]);
+    });
+
+    it('prefers them to a replacement that is being written', async () => {
+      const opened = await open();
+      const reauthorize = () => queueMicrotask(() => opened.activate(committed, 'root'));
+      await opened.replace({ policy: 'p, eve, a, consume\n' }, { user: 'eve', reauthorize });
+      expect(opened.activeText.policy).toBe(committed.policy);
+      await opened.save();
+      expect(await onDisk()).toBe(committed.policy);
+    });
+  });
+
   async function open(): Promise<Authorization> {
     authorization = await openAuthorization({
       files,

@@ -29,6 +29,7 @@ export function encodeCall(
     certificateValidTo: caller.auth.sslPeerCertificate?.valid_to ?? null,
     tokenId: caller.auth.token?.id ?? null,
     tokenHash: caller.auth.token?.hash ?? null,
+    tokenNeedsSwitch: caller.auth.token?.needsSwitch || null,
     clusterId: clusterId ?? '',
     timeoutMs:
       deadline === Number.POSITIVE_INFINITY ? 0 : Math.max(1, Math.ceil(deadline - Date.now())),
@@ -40,11 +41,12 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
   const { certificateValidFrom: valid_from, certificateValidTo: valid_to } = call;
+  const { tokenId: id, tokenHash: hash, tokenNeedsSwitch: needsSwitch } = call;
   const auth = {
     sslPeerCertificate: fingerprint256
       ? { serialNumber, fingerprint256, valid_from, valid_to }
       : undefined,
-    token: call.tokenId ? { id: call.tokenId, hash: call.tokenHash } : undefined,
+    token: id ? { id, hash, needsSwitch } : undefined,
   };
   return {
     isCancelled,

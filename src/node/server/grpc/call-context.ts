@@ -389,8 +389,7 @@ export class CallContext {
   #checkRevoked(): MokvError | undefined {
     if (this.#user === undefined) return undefined;
     const auth = this.#call.getAuthContext();
-    const { forwarded } = auth;
-    return this.#interceptor.users?.checkRevoked(this.#user, forwarded?.auth ?? auth, !!forwarded);
+    return this.#interceptor.users?.checkRevoked(this.#user, auth.forwarded?.auth ?? auth);
   }
 
   #checkDeadline(): void {

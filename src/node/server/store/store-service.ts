@@ -214,6 +214,8 @@ export class StoreService {
       permission.check();
       using _view = reader && this.node.views.read(treesOf(read.view), reader);
       const result = await send({ ...read, permission, pacer: this.node.pacer });
+      // Otherwise, a list that has lost its permission halfway would look complete.
+      permission.check();
       auditAccesses(this.#audit, caller, uses, {});
       return result;
     } catch (error) {
@@ -335,17 +337,22 @@ export class StoreService {
     checkAccesses(this.#authorization.policy, caller.user, uses);
   }
 
-  /** Repeats `#authorize` when an admitted read ends. That includes a failure, which may reveal a deletion. */
+  /** Returns a function that repeats `#authorize` for an operation that has just passed it. */
+  #recheckFor(caller: Caller, operation: TransactionOperation): () => void {
+    const { policy } = this.#authorization;
+    return () =>
+      policy === this.#authorization.policy
+        ? caller.reauthorize()
+        : this.#authorize(caller, keyAccessesOf(operation));
+  }
+
+  /** Even a failed read may reveal a deletion. This creates two promises fewer than `finally`. */
   #reauthorized<Result>(
     caller: Caller,
     operation: TransactionOperation,
     read: Promise<Result>,
   ): Promise<Result> {
-    const { policy } = this.#authorization;
-    const recheck = (): void => {
-      if (policy === this.#authorization.policy) caller.reauthorize();
-      else this.#authorize(caller, keyAccessesOf(operation));
-    };
+    const recheck = this.#recheckFor(caller, operation);
     return read.then(
       (result) => {
         recheck();
@@ -360,14 +367,11 @@ export class StoreService {
 
   /** A write that was proposed before a withdrawal may commit after it, but must not return what it has read. */
   #withholding(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
-    const { policy } = this.#authorization;
+    const recheck = this.#recheckFor(caller, command);
     return {
       applied: (outcome) => {
         try {
-          this.#authorize(
-            caller,
-            policy === this.#authorization.policy ? [] : keyAccessesOf(command),
-          );
+          recheck();
         } catch (cause) {
           const message = `the write may have been applied, but its result is withheld: ${messageOf(cause)}`;
           return listener.failed(new MokvError('OUTCOME_UNKNOWN', message, { cause }));
@@ -378,28 +382,31 @@ export class StoreService {
     };
   }
 
-  #get<Result extends LookupResult>(
+  #get<Result extends LookupResult | Promise<LookupResult>>(
     caller: Caller,
     key: ByteString,
-    read: () => Promise<Result>,
-  ): Promise<Result>;
-  #get(caller: Caller, key: ByteString, read: () => ReturnType<KeyReader>): ReturnType<KeyReader>;
-  #get(
-    caller: Caller,
-    key: ByteString,
-    read: () => LookupResult | Promise<LookupResult>,
-  ): LookupResult | Promise<LookupResult> {
+    read: () => Result,
+  ): Result | Promise<Awaited<Result>> {
     const get = { type: 'get', key } as const;
     this.#use(caller, this.admit(caller, get));
-    if (this.#audit.reads?.overlaps(key)) {
-      const found = this.#reauthorized(caller, get, (async () => await read())());
-      const record = (result: AccessResult): void =>
-        auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
-      found.then(record, (error: unknown) => record({ error }));
-      return found;
-    }
+    if (this.#audit.reads?.overlaps(key)) return this.#getAudited(caller, key, read);
     const found = read();
-    return found instanceof Promise ? this.#reauthorized(caller, get, found) : found;
+    return found instanceof Promise
+      ? this.#reauthorized(caller, get, Promise.resolve(found))
+      : found;
+  }
+
+  #getAudited<Result extends LookupResult | Promise<LookupResult>>(
+    caller: Caller,
+    key: ByteString,
+    read: () => Result,
+  ): Promise<Awaited<Result>> {
+    const reading = (async (): Promise<Awaited<Result>> => await read())();
+    const found = this.#reauthorized(caller, { type: 'get', key }, reading);
+    const record = (result: AccessResult): void =>
+      auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
+    found.then(record, (error: unknown) => record({ error }));
+    return found;
   }
 
   /**

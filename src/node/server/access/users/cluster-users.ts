@@ -56,9 +56,11 @@ export class ClusterUsers {
   }
 
   get acceptsTokens(): boolean {
-    return (
-      this.tokenSetting ?? (this.#node.subjects.trust.acceptsTokens || this.#logged().acceptsTokens)
-    );
+    return this.tokenSetting ?? this.#isSwitchedOn;
+  }
+
+  get #isSwitchedOn(): boolean {
+    return this.#node.subjects.trust.acceptsTokens || this.#logged().acceptsTokens;
   }
 
   /**
@@ -136,28 +138,19 @@ export class ClusterUsers {
   }
 
   /** Returns an error if a credential that authenticated a call, here or on a follower, has been revoked. */
-  checkRevoked(
-    user: string,
-    auth: AuditedCaller['auth'],
-    isForwarded: boolean,
-  ): MokvError | undefined {
+  checkRevoked(user: string, auth: AuditedCaller['auth']): MokvError | undefined {
     const { token, sslPeerCertificate: certificate } = auth;
     if (token === undefined) return certificate && this.revoked.check(user, certificate);
-    // A follower may accept tokens by its own setting.
-    if (this.hasCredential(token.hash) && (isForwarded || this.acceptsTokens)) return undefined;
-    const reason = this.invalidReason({ ...token, user, expiresMs: 0 }) ?? 'tokens are disabled';
+    if (this.hasCredential(token.hash) && (!token.needsSwitch || this.#isSwitchedOn))
+      return undefined;
     // Retryable, because the client may have a new token, and a new leader may not have applied this one's creation.
-    return new MokvError(
-      'UNAVAILABLE',
-      isForwarded ? 'the leader does not recognize the token' : reason,
-      {
-        hint: 'retry with a valid credential',
-      },
-    );
+    return new MokvError('UNAVAILABLE', `${this.#node.id} does not recognize the token`, {
+      hint: 'it may have just been revoked; retry with a valid credential',
+    });
   }
 
   /** Returns why a credential is no longer valid, or undefined if it still is. */
-  invalidReason({ user, id, hash, expiresMs }: Omit<Credential, 'createdMs'>): string | undefined {
+  invalidReason({ user, id, hash, expiresMs }: Credential): string | undefined {
     if (this.hasCredential(hash)) {
       if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
       return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;

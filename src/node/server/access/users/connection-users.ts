@@ -128,7 +128,8 @@ export class ConnectionUsers {
     }
     if (known !== undefined) return known.auth;
     this.#tokens = (this.#tokens ?? new Map()).set(credential.hash, credential);
-    this.#last = { header, credential, auth: { ...this.#handshake, token: credential } };
+    const token = { ...credential, needsSwitch: this.#users.tokenSetting === undefined };
+    this.#last = { header, credential, auth: { ...this.#handshake, token } };
     return this.#last.auth;
   }
 }
