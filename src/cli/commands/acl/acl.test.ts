@@ -131,6 +131,22 @@ describe('acl policy', () => {
     expect(first.calls.filter((call) => call === 'setPolicy')).toHaveLength(2);
   });
 
+  it('set writes only to the managed members that the commit has not reached', async () => {
+    const versions = [1, 1];
+    for (const [index, node] of [first, second].entries()) {
+      const { getPolicy } = node.answers;
+      node.answers.getPolicy = (...all) => ({ ...getPolicy?.(...all), version: versions[index] });
+      // Another administrator has meanwhile committed the old rules again.
+      node.answers.commitPolicy = () => {
+        versions[0] = 3;
+        return {};
+      };
+    }
+    const [before] = policies;
+    expect(await mokv('acl policy set -', { stdin: next })).toMatchObject({ exit: 0, stderr: '' });
+    expect(policies).toEqual([before, next]);
+  });
+
   it('set changes nothing if a node rejects the policy or is unreachable', async () => {
     second.answers.setPolicy = () => {
       throw new MokvError('INVALID_ARGUMENT', 'line 2: unknown action');

@@ -70,6 +70,14 @@ export function versionOf({ has }: NodePolicy): number | undefined {
 }
 
 /**
+ * The `expectedDigest` for a dry run, which makes the node check that its files are writable. A managed member need not
+ * be able to write them, and must not keep the others from withdrawing a rule.
+ */
+export function digestToValidate(node: NodePolicy): string {
+  return versionOf(node) === undefined ? node.has.digest : '';
+}
+
+/**
  * In a managed cluster, commits the policy, so that it also reaches the members that are down. A failure is only a
  * warning, because the nodes' files can still be edited, and must be editable without a quorum. Resolves with the
  * version that the members must now be past, or undefined if nothing was committed.

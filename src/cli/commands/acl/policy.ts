@@ -29,6 +29,7 @@ import {
 import {
   commitPolicy,
   differenceLines,
+  digestToValidate,
   loadErrorLines,
   readPolicies,
   setNodePolicy,
@@ -157,7 +158,7 @@ async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void>
     const { access } = client;
     const wanted = { policy };
     const checks = await callEach(nodes, async (node) => {
-      const request = { policy, expectedDigest: node.has.digest, validateOnly: true };
+      const request = { policy, expectedDigest: digestToValidate(node), validateOnly: true };
       const { warnings } = await access.setPolicy(request, { ...call, at: node.at });
       return { ...node, wanted, warnings };
     });

@@ -18,6 +18,7 @@ import {
 import {
   commitPolicy,
   differenceLines,
+  digestToValidate,
   loadErrorLines,
   type NodePolicy,
   type PolicyChange,
@@ -94,8 +95,7 @@ async function planSync(
   const source = await chooseSource(run, nodes, run.options.from);
   const steps = nodes.map((node) => planStep(node, source));
   const outcomes = await callEach(steps, (step) => {
-    // Passing a digest makes the node also check that its policy file is writable.
-    const expectedDigest = differs(step) ? step.has.digest : '';
+    const expectedDigest = differs(step) ? digestToValidate(step) : '';
     const request = { ...step.wanted, expectedDigest, validateOnly: true };
     return client.access.setPolicy(request, { ...call, at: step.at });
   });
