@@ -155,6 +155,28 @@ describe('the policy and gossip keys of a managed cluster', () => {
     expect(await mustRun(n3, 'acl policy get --node n3')).toBe(basePolicy.trim());
   });
 
+  it('is enforced by a member that cannot save it, also after a restart without a quorum', async () => {
+    const allows = async (user: string) => (await run(n3, `acl test ${user} read a`)).exit === 0;
+    await mustRun(n2, `acl policy set ${await policyFile('shop')} --skip-silent`);
+    // Unlike a file mode, this also stops root.
+    const obstacle = file(n3, 'policy.csv.new');
+    await mkdir(obstacle);
+    expect(await mustRun(n2, `acl policy set ${await policyFile()}`)).toMatch(
+      /n3.*lacks the cluster's policy/,
+    );
+    expect(await mustRun(n3, 'acl policy get --node n3')).toBe(basePolicy.trim());
+    expect(await usersOn(n3)).toEqual(['shop']);
+    await eventually(async () => (await run(n1, 'doctor')).stdout).toContain('from memory');
+
+    await Promise.all([n1, n2, n3].map((one) => one.end('SIGKILL')));
+    n3.spawn();
+    await eventually(() => allows('root')).toBe(true);
+    expect(await allows('shop')).toBe(false);
+    await rm(obstacle, { recursive: true });
+    await Promise.all([n1.start(), n2.start()]);
+    await eventually(() => usersOn(n3)).toEqual([]);
+  });
+
   it('edits the files without a quorum, and says so', async () => {
     await Promise.all([n2.end('SIGKILL'), n3.end('SIGKILL')]);
     await until('the quorum to be lost', async () => !(await n1.isReady()) || undefined);
@@ -195,5 +217,24 @@ describe('the policy and gossip keys of a managed cluster', () => {
     expect(await read(n1, 'gossip.key')).toBe(before);
     await mustRun(n3, `gossip keys use ${own}`);
     await eventually(async () => JSON.parse(await read(n1, 'gossip.key'))).toEqual([own, added]);
+  });
+
+  it('keeps the newer policy of the others when a member that missed it is restored', async () => {
+    await mustRun(n1, `acl policy set ${await policyFile('shop')}`);
+    await n3.end('SIGKILL');
+    await mustRun(n1, `acl policy set ${await policyFile('bank')} --skip-silent`);
+    await Promise.all([n1.end('SIGKILL'), n2.end('SIGKILL')]);
+    await Promise.all([n1, n2, n3].map((one) => rm(file(one, 'data'), { recursive: true })));
+    expect(await n3.run(['data', 'restore', join(directory, 'backup.snap')])).toMatchObject({
+      code: 0,
+    });
+    await n3.start();
+    await Promise.all([n1.start(), n2.start()]);
+    await eventually(() => findings(n1, 'policies-differ')).toMatchObject([
+      { subjects: ['n3'], remedy: expect.stringContaining('mokv acl policy get --node n1') },
+    ]);
+    expect(await Promise.all([n1, n2, n3].map(usersOn))).toEqual([['bank'], ['bank'], ['shop']]);
+    await mustRun(n1, 'acl policy sync --yes');
+    expect(await Promise.all([n1, n2, n3].map(usersOn))).toEqual([['bank'], ['bank'], ['bank']]);
   });
 });

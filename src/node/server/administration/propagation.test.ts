@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { leaderStatus } from '../../../../test/support/raft/leader-status.ts';
+import type { mokv } from '../../../api/gen/messages.js';
+import { clusterService } from '../../../api/services.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import type { TrustChange } from '../../kv/trust.ts';
+import type { PeerStatus } from '../../raft/status.ts';
+import { allowAll } from '../access/insecure-access.ts';
+import { type LeaderCalls, toFailureResult } from '../grpc/leader-calls.ts';
+import type { LocalNode } from '../local-node.ts';
+import { waitUntilEnforced } from './propagation.ts';
+
+const policy = { policy: { version: 2, digest: '', policy: '', model: '', author: 'root' } };
+const tokens = { acceptsTokens: false };
+const member = (state: string, appliedIndex = 9) => ({
+  appliedIndex,
+  sharedState: { policy: { state } },
+});
+const late = /may take a few more seconds to reach n2/;
+
+/** The change, the leader's view of n2, n2's status, and the expected warning. */
+type Row = [string, TrustChange, Partial<PeerStatus>, mokv.v1.IStatusResponse | undefined, RegExp?];
+
+it.each<Row>([
+  ['enforces the change', policy, {}, member('current')],
+  ['has the entry, but has not applied it', tokens, {}, member('current', 8), late],
+  ['has applied a policy without installing it', policy, {}, member('behind'), late],
+  ['lacks a policy that the change does not concern', tokens, {}, member('behind')],
+  ['is unmanaged', policy, {}, { appliedIndex: 9 }, /n2 is not a managed member/],
+  [
+    'is stale, and still serves file users',
+    policy,
+    { isCurrent: false },
+    undefined,
+    /n2 is unreachable/,
+  ],
+  ['is stale, and rejects tokens', tokens, { isCurrent: false }, undefined],
+  ['returns no status, but has replicated the entry', tokens, {}, undefined],
+  ['returns no status, and lacks the entry', tokens, { matchIndex: 8 }, undefined, late],
+])('waits for a member that %s', async (_, ...[trust, peer, status, warning]) => {
+  const raft = leaderStatus('n1', ['n1', 'n2'], { n2: peer });
+  const node = { id: 'n1', electionTimeoutMs: 1000, status: () => ({ raft, appliedIndex: 9 }) };
+  const response = clusterService.status.responseSerialize({ nodeId: 'n2', ...status });
+  const leaderCalls: LeaderCalls = {
+    execute: async () =>
+      status ? { type: 'response', response } : toFailureResult(new MokvError('UNAVAILABLE', 'no')),
+  };
+  const call = {
+    identity: { user: 'root', peer: '', auth: {} },
+    deadline: warning ? Date.now() : Number.POSITIVE_INFINITY,
+  };
+  const change = { trust, policy: allowAll().policy, call };
+  const warnings = waitUntilEnforced(node as LocalNode, leaderCalls, change);
+  expect(await warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
+});
