@@ -145,8 +145,8 @@ export class AccessClient {
   }
 
   /**
-   * Makes a policy the cluster's next version, which every managed member installs, also one that is down now. Needs a
-   * quorum and cluster version 14.
+   * Makes a policy the cluster's next version, and resolves once the managed members enforce it. `warnings` names any
+   * that don't yet: one that is down does so when it returns. Needs a quorum and cluster version 14.
    */
   commitPolicy(
     rules: { readonly policy: string; readonly model?: string | undefined },

@@ -188,8 +188,8 @@ export class ChangeFeed {
   #trust: Trust | undefined;
 
   /**
-   * `listener` runs inside the replica's loop, right after an entry or snapshot that changes the trust state, and must not
-   * throw. Returns an unsubscribe function.
+   * `listener` runs inside the replica's loop, right after an entry or snapshot that changes the trust state, and must
+   * not throw. Returns an unsubscribe function.
    */
   followTrust(listener: () => void): () => void {
     this.#trustListeners.add(listener);

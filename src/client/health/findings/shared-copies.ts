@@ -6,7 +6,7 @@ interface Differences extends Pick<Finding, 'code' | 'severity' | 'check'> {
   readonly noun: string;
   /** By member. */
   readonly digests: ReadonlyMap<string, string>;
-  /** Given if the leader's copy is behind only after a restore from outdated files, which nothing corrects by itself. */
+  /** Given for the policy. A leader's is behind only after a restore from outdated files, and stays so. */
   readonly leaderId?: string;
   /** The fix for an edit. It leaves the choice to the operator, because an edit may have restored an old file. */
   chooseFix(id: string): string;

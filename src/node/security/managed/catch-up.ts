@@ -10,8 +10,8 @@ export interface CatchUpTask {
 }
 
 /**
- * Returns a function to poll, which attempts the task until it has no target. Each task has its own attempts and backoff,
- * so one that is stuck never delays another.
+ * Returns a function to poll, which attempts the task until it has no target. Each task has its own attempts and
+ * backoff, so one that is stuck never delays another.
  */
 export function drive(task: CatchUpTask): () => void {
   let last:

@@ -59,8 +59,8 @@ export function nextCopyAction(
 }
 
 /**
- * Whether installing the cluster's version could bring back what has been withdrawn. Besides a replay, that happens after
- * `data restore` on a member with outdated files, from which the new cluster inherits its version.
+ * Whether installing the cluster's version could bring back what has been withdrawn. Besides a replay, that happens
+ * after `data restore` on a member with outdated files, from which the new cluster inherits its version.
  */
 function isAhead(cluster: ClusterVersion, copy: Copy): boolean {
   const { installed, isReplaying } = copy;

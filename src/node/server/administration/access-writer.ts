@@ -28,8 +28,9 @@ export interface Decision {
   readonly trust?: TrustChange | undefined;
 }
 
-/** Commits changes to users, roles and the trust state on the leader, one at a time. Without TLS, there are no users. */
+/** Commits changes to users, roles and the trust state on the leader, one at a time. */
 export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUsers> {
+  /** Without TLS, only a fixed policy. */
   readonly users: Users;
   readonly #node: LocalNode;
   readonly #leaderCalls: LeaderCalls;

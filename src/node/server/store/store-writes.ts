@@ -84,8 +84,8 @@ export class StoreWrites {
   }
 
   /**
-   * Reauthorizes the caller and proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached, OUTCOME_UNKNOWN on timeout, or any error
-   * from `LocalNode.propose`.
+   * Reauthorizes the caller and proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached,
+   * OUTCOME_UNKNOWN on timeout, or any error from `LocalNode.propose`.
    */
   propose(caller: Pick<Caller, 'user' | 'reauthorize'>, command: Command): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
@@ -95,8 +95,8 @@ export class StoreWrites {
   }
 
   /**
-   * Callback version of `propose`, for an authorized write. A rejected write calls the listener synchronously. Writes with the same `sequence`
-   * are applied in order.
+   * Callback version of `propose`, for an authorized write. A rejected write calls the listener synchronously. Writes
+   * with the same `sequence` are applied in order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
     const writes = this.#inFlightByUser.get(user) ?? { user, count: 0 };
