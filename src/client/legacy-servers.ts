@@ -1,7 +1,7 @@
 import { MokvError } from '../shared/errors.ts';
 import type { Method } from './check-arguments.ts';
 
-type Feature =
+export type Feature =
   Method | 'subjects' | 'revocation' | 'tokenSwitch' | 'invitations' | 'keepCertificates';
 
 const unsupportedMessages: Partial<Record<Feature, string>> = {

@@ -11,7 +11,7 @@ import {
 } from '../../shared/formats/check-fields.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
-import { explainUnsupported } from '../legacy-servers.ts';
+import { explainUnsupported, type Feature } from '../legacy-servers.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 
@@ -172,13 +172,13 @@ export class AccessClient {
     });
     return this.#calls
       .unary(invitationService.create, invitation, callKinds.leaderChange, options)
-      .catch(rethrowInvitationError);
+      .catch(rethrowIfUnsupported('invitations'));
   }
 
   listInvitations(options: CallOptions = {}): Promise<mokv.v1.ListInvitationsResponse> {
     return this.#calls
       .unary(invitationService.list, {}, callKinds.leaderQuery, options)
-      .catch(rethrowInvitationError);
+      .catch(rethrowIfUnsupported('invitations'));
   }
 
   async revokeInvitation(
@@ -188,7 +188,7 @@ export class AccessClient {
     if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
     return this.#calls
       .unary(invitationService.revoke, { id }, callKinds.leaderChange, options)
-      .catch(rethrowInvitationError);
+      .catch(rethrowIfUnsupported('invitations'));
   }
 
   /** Returns a managed node's view of the latest CA rotation. */
@@ -221,7 +221,7 @@ export class AccessClient {
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
     return this.#calls
       .unary(accessService.listSubjects, {}, callKinds.leaderQuery, options)
-      .catch(rethrowIfUnsupported);
+      .catch(rethrowIfUnsupported('subjects'));
   }
 
   async changeSubject(
@@ -231,7 +231,7 @@ export class AccessClient {
     checkFields('the change', change, changeChecks);
     return this.#calls
       .unary(accessService.changeSubject, change, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported);
+      .catch(rethrowIfUnsupported('subjects'));
   }
 
   /**
@@ -274,9 +274,7 @@ export class AccessClient {
     const method = accessService[keeps ? 'removeSubjectKeepingCertificates' : 'removeSubject'];
     return this.#calls
       .unary(method, subject, callKinds.subjectChange, options)
-      .catch((error: unknown) => {
-        throw explainUnsupported(error, keeps ? 'keepCertificates' : 'subjects');
-      });
+      .catch(rethrowIfUnsupported(keeps ? 'keepCertificates' : 'subjects'));
   }
 
   /**
@@ -291,9 +289,7 @@ export class AccessClient {
     if (change.enabled === undefined) throw mustBe('enabled', 'true or false', undefined);
     return this.#calls
       .unary(accessService.setTokenAuth, change, callKinds.subjectChange, options)
-      .catch((error: unknown) => {
-        throw explainUnsupported(error, 'tokenSwitch');
-      });
+      .catch(rethrowIfUnsupported('tokenSwitch'));
   }
 
   /**
@@ -309,7 +305,7 @@ export class AccessClient {
       throw mustBe('ttlMs', 'a whole number (0 for no expiry)', undefined);
     return this.#calls
       .unary(accessService.createToken, token, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported);
+      .catch(rethrowIfUnsupported('subjects'));
   }
 
   /** Atomically revokes client certificates on every node. */
@@ -319,13 +315,13 @@ export class AccessClient {
   ): Promise<mokv.v1.RevokeCertificatesResponse> {
     return this.#calls
       .unary(accessService.revokeCertificates, request, callKinds.subjectChange, options)
-      .catch(rethrowIfNoRevocation);
+      .catch(rethrowIfUnsupported('revocation'));
   }
 
   listRevocations(options: NodeCallOptions = {}): Promise<mokv.v1.ListRevocationsResponse> {
     return this.#calls
       .unary(accessService.listRevocations, {}, callKinds.leaderQuery, options)
-      .catch(rethrowIfNoRevocation);
+      .catch(rethrowIfUnsupported('revocation'));
   }
 
   /** Revokes a token by ID. Also accepts a full token, in which case only its ID is sent. */
@@ -334,20 +330,14 @@ export class AccessClient {
     const request = { id: /mokv_([^_]*)_/.exec(id)?.[1] ?? id };
     return this.#calls
       .unary(accessService.revokeToken, request, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported);
+      .catch(rethrowIfUnsupported('subjects'));
   }
 }
 
-function rethrowIfUnsupported(error: unknown): never {
-  throw explainUnsupported(error, 'subjects');
-}
-
-function rethrowInvitationError(error: unknown): never {
-  throw explainUnsupported(error, 'invitations');
-}
-
-function rethrowIfNoRevocation(error: unknown): never {
-  throw explainUnsupported(error, 'revocation');
+function rethrowIfUnsupported(feature: Feature): (error: unknown) => never {
+  return (error) => {
+    throw explainUnsupported(error, feature);
+  };
 }
 
 const legacyActions = new Map([
