@@ -10,11 +10,12 @@ import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import {
   callEach,
   failuresOf,
+  type NodeFailure,
   type NodeTarget,
   successesOf,
   throwFailure,
 } from '../shared/call-nodes.ts';
-import type { NodeProgress } from './rotation-progress.ts';
+import { type NodeProgress, unreachableProgress } from './rotation-progress.ts';
 
 export interface Member extends NodeTarget {
   readonly status: mokv.v1.RotationStatus;
@@ -60,22 +61,12 @@ export async function surveyMembers(
   return {
     rotation,
     members,
-    unreachable: failures.map(({ id, failure }) => ({
-      id,
-      lacks: `does not answer: ${failure.message}`,
-      old_connections: [],
-    })),
+    unreachable: failures.map(unreachableProgress),
     hasQuorum: reached.length > voters.length / 2,
   };
 }
 
-function rejectUnsuitable({
-  id,
-  failure,
-}: {
-  readonly id: string;
-  readonly failure: MokvError;
-}): void {
+function rejectUnsuitable({ id, failure }: NodeFailure): void {
   const byHand = 'to copy the files to the nodes yourself, pass --offline';
   // Nodes of 0.3 and earlier cannot rotate the CA themselves.
   if (failure.code === 'UNIMPLEMENTED')

@@ -4,7 +4,7 @@ import type { ClusterClient } from '../../../client/administration/cluster-clien
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { rejectedTlsFiles } from '../../../client/health/active-certificates.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { callEach, listNodes } from '../shared/call-nodes.ts';
+import { callEach, listNodes, type NodeFailure } from '../shared/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,
@@ -66,12 +66,12 @@ async function pollProgress(
   return outcomes.map((outcome) =>
     outcome.type === 'answer'
       ? { id: outcome.id, ...outcome.answer }
-      : {
-          id: outcome.id,
-          lacks: `does not answer: ${outcome.failure.message}`,
-          old_connections: [],
-        },
+      : unreachableProgress(outcome),
   );
+}
+
+export function unreachableProgress({ id, failure }: NodeFailure): NodeProgress {
+  return { id, lacks: `does not answer: ${failure.message}`, old_connections: [] };
 }
 
 export function pendingReason(

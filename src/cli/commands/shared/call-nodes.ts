@@ -22,6 +22,8 @@ export type NodeOutcome<Result> =
   | { readonly type: 'answer'; readonly id: string; readonly answer: Result }
   | { readonly type: 'failure'; readonly id: string; readonly failure: MokvError };
 
+export type NodeFailure = Extract<NodeOutcome<unknown>, { readonly type: 'failure' }>;
+
 /** Sends a request to the node at `call.at`. */
 type NodeRequest<Result> = (
   client: KvClient,
