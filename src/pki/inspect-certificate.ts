@@ -4,15 +4,6 @@ import { parseCertificates } from '../shared/formats/pem.ts';
 import { notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
 
-/** Inspects each certificate in a PEM file, in order. Keys are skipped. */
-export async function readCertificateFile(
-  path: string,
-  now: Date,
-): Promise<readonly CertificateDetails[]> {
-  const certificates = await readCertificates(path);
-  return certificates.map((certificate) => inspectCertificate(certificate, now));
-}
-
 /** Reads the certificates of a PEM file. Rejects with CONFIG if it has none. */
 export async function readCertificates(
   path: string,

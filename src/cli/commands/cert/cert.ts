@@ -10,7 +10,7 @@ import {
   writeCertificateAndKey,
 } from '../../../pki/certificate-files.ts';
 import { createIdentitySet, type GeneratedFiles } from '../../../pki/identity-set.ts';
-import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
+import { inspectCertificate, readCertificates } from '../../../pki/inspect-certificate.ts';
 import { createNodeDirectories, nodeDirectory } from '../../../pki/node-directories.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/cluster/names.ts';
@@ -217,8 +217,8 @@ async function readExistingHosts(place: CertificateLocation): Promise<readonly s
 }
 
 async function readHosts(certificateFile: string): Promise<readonly string[]> {
-  const [facts] = await readCertificateFile(certificateFile, new Date());
-  const names = facts?.names ?? [];
+  const [certificate] = await readCertificates(certificateFile);
+  const { names } = inspectCertificate(certificate, new Date());
   return names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
 }
 
