@@ -104,7 +104,6 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
         health.role ?? '-',
         health.problem ?? '',
       ],
-      record: (health) => health,
       document: (nodes) => ({ healthy: unhealthy.length === 0, nodes, findings }),
     });
   }

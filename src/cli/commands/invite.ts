@@ -163,7 +163,6 @@ async function listInvitations(run: Run): Promise<void> {
       one.replaces ?? '-',
       one.used_by ?? '-',
     ],
-    record: (one) => one,
     document: (records) => ({ invitations: records }),
   });
 }

@@ -219,7 +219,6 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
     columns,
     cells: (one) =>
       [one.user, one.origin, describeKeys(one)].slice(0, isTable ? columns.length : 1),
-    record: (one) => one,
     document: (records) => ({ users: records }),
   });
   if (!isTable && partial.length > 0) {

@@ -27,7 +27,6 @@ async function listRevocations(run: Run): Promise<void> {
       formatTime(revoked_ms),
       expires_ms === null ? '-' : formatTime(expires_ms),
     ],
-    record: (one) => one,
     document: (records) => ({ revocations: records }),
   });
 }

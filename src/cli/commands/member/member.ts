@@ -122,7 +122,6 @@ async function listMembers(run: Run): Promise<void> {
     columns: memberColumns,
     cells: (member) => memberCells(member, assessment),
     name: ({ id }) => id,
-    record: (member) => member,
     document: (members) => ({
       leader: assessment.status.leaderId || null,
       quorum: quorumRecord(assessment.quorum.voters),

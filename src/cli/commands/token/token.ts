@@ -121,7 +121,6 @@ async function listTokens(run: Run, user?: string): Promise<void> {
       expiryText(one.expires_ms),
       one.note,
     ],
-    record: (one) => one,
     document: (records) => ({ tokens: records }),
   });
 }

@@ -111,8 +111,8 @@ interface Listing<Item> {
   readonly cells: (item: Item) => readonly string[];
   /** The line printed by `-o name`. Defaults to the first cell. */
   readonly name?: (item: Item) => string;
-  /** The record printed by `-o ndjson`. */
-  readonly record: (item: Item) => object;
+  /** The record printed by `-o ndjson`. Defaults to the item itself. */
+  readonly record?: (item: Item) => object;
   /** Wraps the records in the document printed by `-o json`. */
   readonly document: (records: readonly object[]) => object;
   /** A line under the table. */
@@ -120,21 +120,24 @@ interface Listing<Item> {
 }
 
 /** Prints a list in the `-o` format. Defaults to a table on a terminal and tab-separated lines otherwise. */
-export async function printListing<Item>(
+export async function printListing<Item extends object>(
   { stdout, options }: LocalRun,
   listing: Listing<Item>,
 ): Promise<void> {
   await write(stdout, await render(listing, options.output ?? (stdout.isTTY ? 'table' : 'plain')));
 }
 
-async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promise<string> {
-  const { items, name = (item) => listing.cells(item)[0] ?? '' } = listing;
+async function render<Item extends object>(
+  listing: Listing<Item>,
+  format: OutputFormat,
+): Promise<string> {
+  const { items, record = (item) => item, name = (item) => listing.cells(item)[0] ?? '' } = listing;
   const cellsOf = (item: Item): string[] => listing.cells(item).map(escapeLine);
   switch (format) {
     case 'json':
-      return `${jsonText(listing.document(items.map(listing.record)))}\n`;
+      return `${jsonText(listing.document(items.map(record)))}\n`;
     case 'ndjson':
-      return items.map((item) => `${jsonText(listing.record(item))}\n`).join('');
+      return items.map((item) => `${jsonText(record(item))}\n`).join('');
     case 'table': {
       const { formatTable } = await import('./format-table.ts');
       const footer = listing.footer === undefined ? '' : `${escapeLine(listing.footer)}\n`;

@@ -169,7 +169,6 @@ async function listSubjects(run: Run, kind: Kind): Promise<void> {
       ...(isUser ? [credentialsText(one)] : []),
       formatPermissions(one).join(', ') || '-',
     ],
-    record: (one) => one,
     document: (records) => ({ [`${kind}s`]: records }),
   });
   if (isUser) await noteDueCredentials(run);
