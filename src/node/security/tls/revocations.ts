@@ -12,23 +12,16 @@ import { commonNameOf } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { readCaCertificates } from '../../config/read-tls-files.ts';
 import type { Journal } from '../../observability/journal.ts';
-import type { Logger } from '../../runtime/logger.ts';
 import type { Shutdown } from '../../runtime/shutdown.ts';
 import { reloadOnChange } from '../../server/access/file-watcher.ts';
-import type { AuditLog } from '../audit/audit-log.ts';
+import type { CertificatesOptions } from './certificates.ts';
 
 const limits = { reminderMs: 60 * 60 * 1000 } as const;
 
-export interface RevocationsOptions {
-  readonly config: Pick<NodeConfig, 'security'>;
-  readonly log: Logger;
+export interface RevocationsOptions extends CertificatesOptions {
   readonly journal: Journal;
-  readonly audit: Pick<AuditLog, 'recordNodeAction'>;
-  /** Callbacks to run when an operator reloads the node. */
-  readonly reloads: (() => Promise<void>)[];
 }
 
 /** Loads the CRL file and watches it for changes. Resolves with undefined if no CRL file is configured. */

@@ -34,10 +34,7 @@ export interface OfflineData extends DiskContents {
   readonly dataDir: string;
 }
 
-interface LogPosition {
-  readonly index: number;
-  readonly term: number;
-}
+type LogPosition = Pick<Entry, 'index' | 'term'>;
 
 /**
  * Reads a data directory with the same checks as node startup. The directory stays readable by the version that wrote

@@ -1,17 +1,12 @@
 import type { CredentialFiles } from '../../../../client/connection/credentials.ts';
-import type { ErrorCode } from '../../../../shared/errors.ts';
+import type { MokvError } from '../../../../shared/errors.ts';
 import type { HostPort } from '../../../../shared/net/host-port.ts';
 
 /** The IPC messages that `serve --attached` sends to its parent process. */
 export type NodeReport =
   | ({ readonly type: 'started' } & StartedNode)
   | ({ readonly type: 'progress' } & NodeProgress)
-  | {
-      readonly type: 'failed';
-      readonly code: ErrorCode;
-      readonly message: string;
-      readonly hint?: string | undefined;
-    };
+  | ({ readonly type: 'failed' } & Pick<MokvError, 'code' | 'message' | 'hint'>);
 
 export interface StartedNode {
   readonly name: string;
