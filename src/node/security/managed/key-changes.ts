@@ -6,6 +6,7 @@ import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { fingerprintOf } from '../../../shared/cluster/gossip-keys.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import type { ClusterGossipKeys, Trust } from '../../kv/trust.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import type { KeyChange, KeyChanges } from '../../server/administration/gossip-service.ts';
@@ -65,7 +66,7 @@ async function changeAndCommit(
     if (base instanceof MokvError) return { answers, commitFailure: base.message };
     // Scripts often run the same command on every machine at once.
     if (attempt > 1 && isApplied(change, base)) return { answers, shared: true };
-    const failure = await commit(parts, change, { base, answers, wasEdited }).catch(asResult);
+    const failure = await orFailure(commit(parts, change, { base, answers, wasEdited }));
     if (failure === undefined) return { answers, shared: true };
     if (failure.code !== 'CONDITION_FAILED' || attempt === limits.attemptsMax)
       return { answers, commitFailure: failure.message };
@@ -80,7 +81,7 @@ async function catchUp(
   const waitMs = Math.min(scaleTimeout(limits.leaderWaitMs, node), (deadline - Date.now()) / 3);
   const untilMs = performance.now() + waitMs;
   for (;;) {
-    const catchingUp = shared.catchUp('gossipKeys').catch(asResult);
+    const catchingUp = orFailure(shared.catchUp('gossipKeys'));
     const result =
       (await within(untilMs - performance.now(), catchingUp)) ?? notLeaderError(undefined);
     if (!(result instanceof MokvError)) return result;
@@ -139,11 +140,6 @@ async function findRivals(
     return mayBeNewer ? [member.id] : [];
   });
   return (await Promise.all(rivals)).flat();
-}
-
-function asResult(error: unknown): MokvError {
-  if (error instanceof MokvError) return error;
-  throw error;
 }
 
 /** The leader's side of `keyChanges`, for forwarded calls only. The node that serves the change audits it. */
