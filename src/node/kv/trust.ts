@@ -23,6 +23,12 @@ export interface Trust {
   readonly gossipKeys?: ClusterGossipKeys | undefined;
 }
 
+/** The revocations, token switch and last policy in a node's Raft log at startup, which may not be committed. */
+export interface LoggedTrust extends Trust {
+  /** The `Subjects.version` before the policy's entry. Once it is exceeded, that entry has been applied or replaced. */
+  readonly policyBase: number;
+}
+
 export interface ClusterPolicy {
   readonly version: number;
   readonly digest: string;

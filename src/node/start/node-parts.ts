@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Trust } from '../kv/trust.ts';
+import type { LoggedTrust } from '../kv/trust.ts';
 import type { Spools } from '../maintenance/backup/spool.ts';
 import type { ConsistencyCheck } from '../maintenance/verification/consistency-check.ts';
 import type { Admission } from '../membership/admission.ts';
@@ -62,8 +62,7 @@ export interface BaseParts extends StartNodeOptions {
   readonly certificates: Certificates | undefined;
   readonly managed: ManagedNode;
   readonly revocations: Revocations | undefined;
-  /** The revocations, token switch and policy in the Raft log at startup, whether or not they have been applied. */
-  readonly loggedTrust: Trust;
+  readonly loggedTrust: LoggedTrust;
   /** File reload callbacks. If one rejects, its previous content stays active. */
   readonly reloads: (() => Promise<void>)[];
   /** The gossip pool. Unavailable until gossip has started. */

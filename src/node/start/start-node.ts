@@ -7,8 +7,8 @@ import { buildText } from '../../shared/version.ts';
 import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { memoryWarnings } from '../config/warnings.ts';
-import { decodeTrustChanges } from '../kv/commands/command-codec.ts';
-import { noTrust, type Trust, withTrustChange } from '../kv/trust.ts';
+import { decodeTrustCommands } from '../kv/commands/command-codec.ts';
+import { type LoggedTrust, noTrust, withTrustChange } from '../kv/trust.ts';
 import { Spools } from '../maintenance/backup/spool.ts';
 import { Admission } from '../membership/admission.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
@@ -236,16 +236,19 @@ async function openBase(
   return { base: { ...base, directoryId, loggedTrust, admission, managed, changes }, durable };
 }
 
-function readLoggedTrust(entries: readonly Entry[]): Trust {
-  const changes = entries.flatMap(({ type, data }) =>
-    type === entryTypes.command ? decodeTrustChanges(data) : [],
+function readLoggedTrust(entries: readonly Entry[]): LoggedTrust {
+  const commands = entries.flatMap(({ type, data }) =>
+    type === entryTypes.command ? decodeTrustCommands(data) : [],
   );
-  const { policy } = changes.findLast((one) => one.policy) ?? {};
-  return withTrustChange(noTrust, {
-    ...(policy && { policy }),
+  const changes = commands.flatMap((one) => ('trust' in one && one.trust) || []);
+  const last = commands
+    .filter((one) => one.type === 'setSubject')
+    .findLast((one) => one.trust?.policy);
+  const trust = withTrustChange(noTrust, {
     revocations: changes.flatMap(({ revocations = [] }) => revocations),
     acceptsTokens: changes.findLast((one) => 'acceptsTokens' in one)?.acceptsTokens === true,
   });
+  return { ...trust, policy: last?.trust?.policy, policyBase: last?.version ?? 0 };
 }
 
 interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {

@@ -83,7 +83,7 @@ export async function startModelNode(
   const shared = new SharedState({
     ...{ ...base, node, managed, gossip, installed, writer: around.writer },
     readiness: node,
-    loggedTrust: noTrust,
+    loggedTrust: { ...noTrust, policyBase: 0 },
     items: {
       policy: sharedPolicy(node, authorization, audit),
       gossipKeys: sharedKeys(gossip, async () => around.keysOfPeers(), audit),

@@ -6,7 +6,6 @@ import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { lengthDelimitedBytes, varintBytes, writeVarint } from '../protobuf-fields.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
-import type { TrustChange } from '../trust.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { parseCommandMessage } from './command-message.ts';
 import {
@@ -131,10 +130,10 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
   }
 }
 
-/** Returns the trust changes in a log entry. Skips other entries without decoding them, so it can scan a whole log. */
-export function decodeTrustChanges(data: Uint8Array): TrustChange[] {
+/** Returns a log entry's commands if it may change the trust state. Fast enough to scan a whole log. */
+export function decodeTrustCommands(data: Uint8Array): readonly LoggedCommand[] {
   if (!isBatch(data) || !mayChangeTrust(bufferOf(data).subarray(1))) return [];
-  return decodeCommands(data).commands.flatMap((one) => ('trust' in one && one.trust) || []);
+  return decodeCommands(data).commands;
 }
 
 /** The field numbers of finish_restore and set_subject. Either comes first, because set_subject has no author. */

@@ -4,7 +4,7 @@ import { within } from '../../../shared/async/within.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts';
-import type { Trust, TrustChange } from '../../kv/trust.ts';
+import type { LoggedTrust, Trust, TrustChange } from '../../kv/trust.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
@@ -63,8 +63,7 @@ export interface SharedStateParts {
   readonly managed: { readonly isMember: boolean };
   readonly items: SharedItems;
   readonly readiness: { readonly hasCaughtUp: boolean };
-  /** The last changes in the Raft log at startup. */
-  readonly loggedTrust: Trust;
+  readonly loggedTrust: LoggedTrust;
   readonly gossip: {
     setTag(name: string, value: string): void;
     /** Undefined unless the member is alive and has the tag. */
@@ -87,15 +86,17 @@ export class SharedState {
   #installed: InstalledVersions;
   /** The versions in the files. */
   #saved: InstalledVersions;
-  /** Whether the policy in effect may be from an entry that this process has yet to apply. */
-  #hasStartupPolicy = true;
+  /** The last `Subjects.version` that may be older than the policy in effect. Unknown for the one in the files. */
+  #replaysThrough = Number.POSITIVE_INFINITY;
 
   constructor(parts: SharedStateParts) {
     this.#parts = parts;
     this.#installed = parts.installed;
     this.#saved = parts.installed;
     // The node may have enforced a version that it could not save. Without a quorum, it never applies that entry again.
-    if (parts.managed.isMember) this.#enforce(parts.loggedTrust);
+    const { managed, loggedTrust } = parts;
+    if (managed.isMember && this.#enforce(loggedTrust))
+      this.#replaysThrough = loggedTrust.policyBase;
     this.enforcePolicy();
   }
 
@@ -111,7 +112,7 @@ export class SharedState {
 
   /** Must be called as soon as the trust state changes, before another call is served. Never throws. */
   enforcePolicy(): void {
-    if (this.isFollowing && this.#enforce(this.trust)) this.#hasStartupPolicy = false;
+    if (this.isFollowing && this.#enforce(this.trust)) this.#replaysThrough = 0;
   }
 
   /** Publishes this node's digests, and clears the alarms that no longer apply. */
@@ -199,9 +200,10 @@ export class SharedState {
   }
 
   #ownCopyOf(name: SharedName): Copy | undefined {
-    const { items, readiness } = this.#parts;
+    const { node, items, readiness } = this.#parts;
     const digest = items[name].digest();
-    const isReplaying = name === 'policy' && this.#hasStartupPolicy && !readiness.hasCaughtUp;
+    const isReplaying =
+      name === 'policy' && !readiness.hasCaughtUp && node.subjects.version <= this.#replaysThrough;
     const installed = this.#installed[name];
     return digest === undefined ? undefined : { digest, installed, isReplaying };
   }
