@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,10 +11,11 @@ const limits = {
   /** Less than certificates are backdated by, because TLS keeps using the real clock. */
   jumpMs: 10 * 60_000,
   pauseMs: 300,
+  renameDelayMs: 500,
   settleMs: 60_000,
 } as const;
 
-/** Loaded into each node. Files in its home directory make it crash, and set its clock. */
+/** Loaded into each node. Files in its home directory make it crash, slow its files, set its clock and cut its links. */
 const faults = `
 const fs = require('node:fs');
 const path = (name) => process.env.HOME + '/' + name;
@@ -22,10 +23,13 @@ const read = (name) => (fs.existsSync(path(name)) ? Number(fs.readFileSync(path(
 for (const name of ['rename', 'link', 'rm']) {
   const change = fs.promises[name];
   fs.promises[name] = (file, ...rest) => {
-    const left = /\\.mokv\\/(?!data)/.test(file) ? read('writes-left') : undefined;
+    const isInCertDir = /\\.mokv\\/(?!data)/.test(file);
+    const left = isInCertDir ? read('writes-left') : undefined;
     if (left === 0) process.kill(process.pid, 'SIGKILL');
     if (left > 0) fs.writeFileSync(path('writes-left'), String(left - 1));
-    return change(file, ...rest);
+    const delayMs = isInCertDir && name === 'rename' && read('rename-delay');
+    if (!delayMs) return change(file, ...rest);
+    return new Promise((resolve) => setTimeout(resolve, delayMs)).then(() => change(file, ...rest));
   };
 }
 require('node:module').syncBuiltinESMExports();
@@ -33,9 +37,41 @@ const now = Date.now;
 let offset = 0;
 setInterval(() => (offset = read('clock-offset') ?? 0), 200).unref();
 Date.now = () => now() + offset;
+
+const { Socket } = require('node:net');
+const { Socket: Datagrams } = require('node:dgram');
+const dialed = new Map();
+let blocked = '';
+const isBlocked = (target) => blocked.split(' ').includes(target);
+const unreachable = () => Object.assign(new Error('connect EHOSTUNREACH'), { code: 'EHOSTUNREACH' });
+const { connect } = Socket.prototype;
+Socket.prototype.connect = function (...args) {
+  const target = 'tcp:' + args.flat()[0]?.port;
+  if (isBlocked(target)) {
+    this.connecting = true;
+    setImmediate(() => this.destroy(unreachable()));
+    return this;
+  }
+  dialed.set(this.once('close', () => dialed.delete(this)), target);
+  return connect.apply(this, args);
+};
+const { send } = Datagrams.prototype;
+Datagrams.prototype.send = function (packet, port, ...rest) {
+  if (!isBlocked('udp:' + port)) return send.call(this, packet, port, ...rest);
+  if (typeof rest.at(-1) === 'function') setImmediate(rest.at(-1), null);
+};
+const block = () => {
+  const wanted = fs.existsSync(path('blocked')) ? fs.readFileSync(path('blocked'), 'utf8') : '';
+  if (wanted === blocked) return;
+  blocked = wanted;
+  for (const [socket, target] of dialed) if (isBlocked(target)) socket.destroy(unreachable());
+  fs.writeFileSync(path('blocked-now'), blocked);
+};
+block();
+if (require('node:worker_threads').isMainThread) setInterval(block, 100).unref();
 `;
 
-class ProcessMachine implements Machine {
+export class ProcessMachine implements Machine {
   readonly name: string;
   readonly certDir: string;
   readonly makesBackups: boolean;
@@ -85,6 +121,27 @@ class ProcessMachine implements Machine {
   control(name: string, value: number | undefined): Promise<void> {
     const path = join(this.node.home, name);
     return value === undefined ? rm(path, { force: true }) : writeFile(path, `${value}`);
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    if (!this.isUp) throw new Error(`${this.name} has ended: ${this.node.log.slice(-4000)}`);
+    this.node.signal(signal);
+  }
+
+  /** Keeps the node from reaching these peers, and only these. Connections that they open still work. */
+  async block(peers: readonly ProcessMachine[], what: 'tcp' | 'all' = 'all'): Promise<void> {
+    const targets = peers
+      .map(({ node }) => node.ports)
+      .map(({ rpc, gossip }) => `tcp:${rpc} tcp:${gossip}${what === 'all' ? ` udp:${gossip}` : ''}`)
+      .join(' ');
+    const path = join(this.node.home, 'blocked');
+    // The node must never read an empty file in between, which would open every link.
+    await writeFile(`${path}-next`, targets);
+    await rename(`${path}-next`, path);
+    await until(`${this.name} to block "${targets}"`, async () => {
+      const current = await readFile(`${path}-now`, 'utf8').catch(() => '');
+      return !this.isUp || current === targets || undefined;
+    });
   }
 }
 
@@ -157,6 +214,32 @@ export class ProcessFleet implements Fleet<ProcessMachine> {
 
   async transferLeadership(member: ProcessMachine): Promise<void> {
     await member.run(`leader transfer ${member.name}`, '3s');
+  }
+
+  othersThan(member: ProcessMachine): ProcessMachine[] {
+    return this.members.filter((one) => one !== member);
+  }
+
+  /** Cuts the member off from its peers. Clients still reach it. */
+  async isolate(member: ProcessMachine): Promise<void> {
+    const others = this.othersThan(member);
+    await Promise.all([member.block(others), ...others.map((one) => one.block([member]))]);
+  }
+
+  /** Lets the peers connect to the member, but not the member to them. */
+  async linkOneWay(member: ProcessMachine): Promise<void> {
+    const others = this.othersThan(member);
+    await member.block(others, 'tcp');
+    await Promise.all(others.map((one) => one.block([])));
+  }
+
+  /** Delays each replacement of a file in the member's cert-dir. Its log stays as fast as before. */
+  slowDownFiles(member: ProcessMachine, isSlow: boolean): Promise<void> {
+    return member.control('rename-delay', isSlow ? limits.renameDelayMs : undefined);
+  }
+
+  async restoreLinks(): Promise<void> {
+    await Promise.all(this.members.map((one) => one.block([])));
   }
 
   async setPolicy(via: ProcessMachine, policy: string): Promise<ChangeOutcome> {
