@@ -1,5 +1,6 @@
 export const secretKey = 'secret';
-export const secretPattern = /secret-(\d+)/g;
+/** The suffix ends the counter, because the next byte of an encoded message may be a digit. */
+export const secretPattern = /secret-(\d+)-end/g;
 
 export interface Call {
   readonly user: string;
@@ -45,7 +46,7 @@ export class AccessChecker {
 
   nextSecret(): string {
     this.#secrets += 1;
-    return `secret-${this.#secrets}`;
+    return `secret-${this.#secrets}-end`;
   }
 
   noteWithdrawal(user: string, enforcedOn: readonly string[]): void {
