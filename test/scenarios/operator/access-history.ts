@@ -15,7 +15,7 @@ const faults = [
   'one-way',
   'isolate, then one-way',
 ] as const;
-type Fault = (typeof faults)[number] | 'none';
+type Fault = (typeof faults)[number] | 'none' | 'isolate, then a snapshot';
 
 interface Round {
   readonly fault: Fault;
@@ -29,6 +29,7 @@ const dangerousRounds: readonly Round[] = [
   { fault: 'none', kinds: ['user-rule', 'user', 'token', 'certificate', 'observer'] },
   { fault: 'kill', kinds: ['admin'] },
   { fault: 'isolate, then one-way', kinds: ['library-rule'] },
+  { fault: 'isolate, then a snapshot', kinds: ['library-rule'] },
 ];
 
 /**
@@ -137,8 +138,14 @@ class AccessHistory {
       case 'isolate, then one-way':
         await fleet.isolate(member);
         await workWith(others);
+        break;
+      case 'isolate, then a snapshot':
+        await fleet.isolate(member);
+        await workWith(others);
+        await this.#operator.discardLog(others);
     }
     if (fault !== 'isolate') await this.#catchUpOneWay(member);
+    if (fault === 'isolate, then a snapshot') await member.node.logged('snapshot restored');
     this.#note('restore the links');
     await fleet.restoreLinks();
   }

@@ -123,6 +123,17 @@ export class AccessOperator implements AsyncDisposable {
     }
   }
 
+  /** Writes more than a log retains and compacts it, so that a member that is behind needs a snapshot. */
+  async discardLog(members: readonly ProcessMachine[]): Promise<void> {
+    for (let mebibytes = 0; mebibytes < 20; mebibytes += 1)
+      await this.#retry(() => this.#root.set('filler', Buffer.alloc(1024 * 1024)));
+    await this.#retry(() => this.#root.delete('filler'));
+    for (const member of members)
+      await this.#retry(async () =>
+        expect(await member.succeeds(`raft compact ${member.name}`)).toBe(true),
+      );
+  }
+
   /** Waits until every member is ready, and has the latest data and the same version of the policy. */
   async settle(): Promise<void> {
     const { members } = this.#fleet;
