@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
+import { Store } from '../kv/store.ts';
 import { ChangeFeed, createLocalNode } from './local-node.ts';
 
 it('a diverged leader rejects proposals, because outcomes would come from its store', async () => {
@@ -24,4 +25,16 @@ it('a diverged leader rejects proposals, because outcomes would come from its st
   const outcome = node.propose(command);
   harness.settle();
   await expect(outcome).resolves.toMatchObject({ revision: 1 });
+});
+
+it('reports a new trust state synchronously, also from a snapshot that no entry follows', () => {
+  const feed = new ChangeFeed();
+  const listener = vi.fn();
+  feed.followTrust(listener);
+  const store = new Store();
+  feed.applied(store);
+  feed.applied(store);
+  expect(listener).toHaveBeenCalledTimes(1);
+  feed.storeReplaced();
+  expect(listener).toHaveBeenCalledTimes(2);
 });
