@@ -162,7 +162,7 @@ describe('the policy and gossip keys of a managed cluster', () => {
     const obstacle = file(n3, 'policy.csv.new');
     await mkdir(obstacle);
     expect(await mustRun(n2, `acl policy set ${await policyFile()}`)).toMatch(
-      /n3.*lacks the cluster's policy/,
+      /n3.*enforced, but not saved/,
     );
     expect(await mustRun(n3, 'acl policy get --node n3')).toBe(basePolicy.trim());
     expect(await usersOn(n3)).toEqual(['shop']);
@@ -226,6 +226,7 @@ describe('the policy and gossip keys of a managed cluster', () => {
     await Promise.all([n1.end('SIGKILL'), n2.end('SIGKILL')]);
     await Promise.all([n1, n2, n3].map((one) => rm(file(one, 'data'), { recursive: true })));
     expect(await n3.run(['data', 'restore', join(directory, 'backup.snap')])).toMatchObject({
+      stderr: expect.stringContaining('starts with the policy of n3'),
       code: 0,
     });
     await n3.start();

@@ -14,6 +14,7 @@ import type { ClusterIdentity } from '../../../shared/cluster/cluster-identity.t
 import { flagChange } from '../../bundle/flag-change.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
+import { printWarning } from '../../framework/output/output.ts';
 import { createProgress } from '../../framework/output/progress.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { loadNodeConfig } from '../serve/node-config.ts';
@@ -82,6 +83,19 @@ export async function formatManagedNextStep(
   if (!managed || managed.exclusion || !isRemembering(await readManagedFile(managed.directory)))
     return undefined;
   return `start ${nodeName} first; when it is ready, add each other machine with 'mokv invite'`;
+}
+
+/** The machines that a managed node invites get its policy, even if theirs is newer. */
+export async function warnAboutPolicy(
+  run: LocalRun,
+  { managed, nodeName, security }: NodeConfig,
+): Promise<void> {
+  if (!managed || !security) return;
+  await printWarning(
+    run,
+    `the new cluster starts with the policy of ${nodeName}, so rules that were withdrawn while it was down apply again`,
+    "once it runs, check 'mokv acl policy get' before you add other machines",
+  );
 }
 
 export function clusterRecord(cluster: ClusterIdentity | undefined): object | null {

@@ -20,6 +20,7 @@ import {
   positionRecord,
   positionSchema,
   resolveLocation,
+  warnAboutPolicy,
 } from './directory.ts';
 
 const flags = [...confirmFlags, ...locationFlags()];
@@ -79,6 +80,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
     run,
     'access files and contexts remain valid, but running clients must be restarted',
   );
+  await warnAboutPolicy(run, config);
 }
 
 /** Describes what the recovery keeps and loses, for the confirmation prompt. */

@@ -22,6 +22,7 @@ import {
   newClusterShape,
   resolveLocation,
   tuneGc,
+  warnAboutPolicy,
 } from './directory.ts';
 
 const flags = [
@@ -80,6 +81,7 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   // Even without the users, the policy file grants access to certificates such as root's.
   if (config.security !== undefined && !run.options.withUsers)
     await printWarning(run, 'certificates revoked since the backup become valid again');
+  await warnAboutPolicy(run, config);
 }
 
 function nextStep({ nodeName, founders }: NodeConfig): string {
