@@ -58,7 +58,7 @@ export async function readPolicies(
   const notes = unreachable.map(({ id, failure }) => `skipping ${id}: ${failure.message}`);
   await writeLines(run.stderr, notes);
   const until = isManaged
-    ? ' until they reach the leader'
+    ? ' until they get a committed one from the leader'
     : '; run the command again when they are back';
   if (notes.length > 0) await printNote(run, `skipped nodes keep their policy${until}`);
   return policies;

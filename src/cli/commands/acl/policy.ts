@@ -134,7 +134,7 @@ async function printPolicy(run: Run<typeof getFlags>): Promise<void> {
   if (found.membersDiffer)
     await printWarning(run, "other members have different rules; 'mokv doctor' shows which");
   if (refusal === '' || run.options.quiet) return;
-  const note = `showing the active policy because the node failed to reload its files: ${refusal}`;
+  const note = `showing the active policy because the node's files are not in use: ${refusal}`;
   await writeLines(run.stderr, [note]);
 }
 

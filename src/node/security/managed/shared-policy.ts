@@ -32,7 +32,7 @@ export function sharedPolicy(
     save: () =>
       authorization.save().catch((cause: unknown) => {
         const hint =
-          "the node enforces it from memory and retries; make the file writable, or copy 'mokv acl policy get' to it";
+          "the node enforces it from memory and retries; make the file and its directory writable, and don't edit the old file, which would bring back its rules";
         throw new MokvError('CONFIG', messageOf(cause), { hint, cause });
       }),
     toChange: ({ policy: last }, installed) => {

@@ -254,7 +254,7 @@ describe('openAuthorization', () => {
       await opened.reload();
       expect(await opened.files()).toMatchObject({
         ...committed,
-        refusal: expect.stringContaining('lacks'),
+        refusal: expect.stringContaining('not saved'),
       });
       await promises.writeFile(files.policyFile, 'p, eve, a, consume\n');
       await opened.save();

@@ -155,7 +155,10 @@ class FileAuthorization implements Authorization {
     return this.#withLock(async () => {
       const next = this.#rulesFor(await readRuleFiles(files));
       if (next !== this.#rules || this.#superseded === undefined) return next.text;
-      return { ...next.text, refusal: `${files.policyFile} lacks the cluster's policy` };
+      return {
+        ...next.text,
+        refusal: `the cluster's policy is enforced, but not saved to ${files.policyFile}; see 'mokv doctor'`,
+      };
     }).catch((error: unknown) => ({ ...this.activeText, refusal: messageOf(error) }));
   }
 

@@ -389,7 +389,8 @@ export class CallContext {
   #checkRevoked(): MokvError | undefined {
     if (this.#user === undefined) return undefined;
     const auth = this.#call.getAuthContext();
-    return this.#interceptor.users?.checkRevoked(this.#user, auth.forwarded?.auth ?? auth);
+    const { forwarded } = auth;
+    return this.#interceptor.users?.checkRevoked(this.#user, forwarded?.auth ?? auth, !!forwarded);
   }
 
   #checkDeadline(): void {

@@ -138,23 +138,31 @@ export class ClusterUsers {
   }
 
   /** Returns an error if a credential that authenticated a call, here or on a follower, has been revoked. */
-  checkRevoked(user: string, auth: AuditedCaller['auth']): MokvError | undefined {
+  checkRevoked(
+    user: string,
+    auth: AuditedCaller['auth'],
+    isForwarded: boolean,
+  ): MokvError | undefined {
     const { token, sslPeerCertificate: certificate } = auth;
     if (token === undefined) return certificate && this.revoked.check(user, certificate);
-    if (this.hasCredential(token.hash) && (!token.needsSwitch || this.#isSwitchedOn))
-      return undefined;
     // Retryable, because the client may have a new token, and a new leader may not have applied this one's creation.
-    return new MokvError('UNAVAILABLE', `${this.#node.id} does not recognize the token`, {
-      hint: 'it may have just been revoked; retry with a valid credential',
-    });
+    if (token.needsSwitch && !this.#isSwitchedOn)
+      return new MokvError('UNAVAILABLE', 'tokens are disabled');
+    if (this.hasCredential(token.hash)) return undefined;
+    const reason = isForwarded
+      ? 'the leader does not recognize the token'
+      : this.#removalOf(user, token.id);
+    return new MokvError('UNAVAILABLE', reason, { hint: 'retry with a valid credential' });
   }
 
   /** Returns why a credential is no longer valid, or undefined if it still is. */
   invalidReason({ user, id, hash, expiresMs }: Credential): string | undefined {
-    if (this.hasCredential(hash)) {
-      if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
-      return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;
-    }
+    if (!this.hasCredential(hash)) return this.#removalOf(user, id);
+    if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
+    return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;
+  }
+
+  #removalOf(user: string, id: string): string {
     if (!this.#node.subjects.byName.has(user)) return `user "${user}" was removed`;
     return id === passwordId
       ? `the password of "${user}" has changed`

@@ -235,7 +235,7 @@ describe('a token', () => {
     expect((await leader.execute(forwarded, undefined)).type).toBe('response');
     await call(root, accessService.revokeToken, { id });
     expect(await leader.execute(forwarded, undefined)).toMatchObject({
-      status: { details: 'n1 does not recognize the token' },
+      status: { details: 'the leader does not recognize the token' },
     });
   });
 
