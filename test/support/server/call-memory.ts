@@ -7,4 +7,8 @@ export function callMemory(): CallMemory {
 }
 
 /** A store reader that never waits for memory. */
-export const unlimitedReader = { peer: 'peer', memory: { reserveForResponse: () => undefined } };
+export const unlimitedReader = {
+  peer: 'peer',
+  memory: { reserveForResponse: () => undefined },
+  reauthorize: () => undefined,
+};

@@ -4,6 +4,7 @@ import type { Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { messagesOf, openStream, sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { api } from '../../../api/gen/messages.js';
 import {
   accessService,
   clusterService,
@@ -147,6 +148,20 @@ describe.each(Object.keys(grants))('after the withdrawal of a %s', (kind) => {
       expect([leaks(answer), server.node.commands.length]).toEqual([false, commands]);
     },
   );
+
+  it.each([
+    ['get', callsThatWait.get],
+    [
+      'stale get',
+      (to: Client) =>
+        call(to, kvService.get, { key, consistency: api.Consistency.CONSISTENCY_STALE }),
+    ],
+    ['etcd range', callsThatWait['etcd range']],
+  ])('denies a read that was waiting to send a large value: %s', async (_, attempt) => {
+    server.node.put(key, Buffer.alloc(1024 * 1024));
+    server.node.pacer.heavyStep = async () => withdraw();
+    expect((await attempt?.(client))?.code).toMatch(denied);
+  });
 
   it('serves no more operations on an open pipeline', async () => {
     const pipeline = openStream(client, keysService.pipeline);

@@ -329,7 +329,7 @@ export class CallContext {
 
   /**
    * Repeats the credential and permission checks of `admit` if users or rules have changed. After a wait, call it
-   * before changing anything, and after reading anything.
+   * before changing anything, and when or after reading anything.
    * @throws PERMISSION_DENIED, or UNAVAILABLE so that a client with a new credential can resume
    */
   reauthorize(): void {

@@ -2,12 +2,19 @@ import type { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { denialError, permissionDenied } from '../access/denials.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
-import { type Caller, type KeyAccess, type NamedRange, nameOfRange } from './key-access.ts';
+import {
+  type Caller,
+  type KeyAccess,
+  keyAccessesOf,
+  type NamedRange,
+  nameOfRange,
+} from './key-access.ts';
 
 /**
  * How a range read handles keys that the user may not read. mokv's API omits them. The etcd API rejects the whole
@@ -41,6 +48,36 @@ function checkPermission(
 function allowsAllKeys(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
   if (!isEmpty(range)) return policy.allowsRange(user, action, range);
   return policy.allowsAnyKey(user, 'consume') || policy.allowsAnyKey(user, 'produce');
+}
+
+/** Stands in for the caller of an operation that has just been authorized, and also reauthorizes its keys. */
+export class AdmittedOperation {
+  readonly peer: string;
+  readonly memory: Caller['memory'];
+  readonly #caller: Caller;
+  readonly #operation: TransactionOperation;
+  readonly #authorization: Pick<Authorization, 'policy'>;
+  readonly #checked: Policy;
+
+  constructor(
+    caller: Caller,
+    operation: TransactionOperation,
+    authorization: Pick<Authorization, 'policy'>,
+  ) {
+    this.peer = caller.peer;
+    this.memory = caller.memory;
+    this.#caller = caller;
+    this.#operation = operation;
+    this.#authorization = authorization;
+    this.#checked = authorization.policy;
+  }
+
+  reauthorize(): void {
+    this.#caller.reauthorize();
+    const { policy } = this.#authorization;
+    if (policy !== this.#checked)
+      checkAccesses(policy, this.#caller.user, keyAccessesOf(this.#operation));
+  }
 }
 
 /** Read permission on a range for the duration of a list or watch. Policy changes take effect immediately. */

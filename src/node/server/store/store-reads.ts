@@ -62,7 +62,8 @@ interface SharedBarrier {
   reads: number;
 }
 
-type Reader = Pick<Caller, 'peer' | 'memory'>;
+/** `reauthorize` is called after every wait, just before the data is read. */
+type Reader = Pick<Caller, 'peer' | 'memory' | 'reauthorize'>;
 type KeysView = Pick<StoreView, 'get' | 'revision'>;
 type KeyTest = (key: ByteString) => boolean;
 type Pause = (ms: number) => Promise<void>;
@@ -110,6 +111,7 @@ export class StoreReads {
 
   /** Reads a key, usually synchronously. Call after a read barrier. If the key has expired, waits for its deletion. */
   lookUp(key: ByteString, reader: Reader): LookupResult | Promise<LookupResult> {
+    reader.reauthorize();
     const node = this.#node;
     const item = node.get(key);
     const isOverdue =
@@ -117,12 +119,12 @@ export class StoreReads {
     if (isOverdue)
       return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#readKey(key, node, reader));
     const capacity = item && this.#waitForCapacity(item.value.length, reader);
-    return capacity?.then(() => lookUpIn(node, key)) ?? { item, revision: node.revision };
+    return capacity?.then(() => lookUpIn(node, key, reader)) ?? { item, revision: node.revision };
   }
 
   async #readKey(key: ByteString, view: KeysView, reader: Reader): Promise<LookupResult> {
     await this.#waitForCapacity(view.get(key)?.value.length ?? 0, reader);
-    return lookUpIn(view, key);
+    return lookUpIn(view, key, reader);
   }
 
   /**
@@ -146,6 +148,7 @@ export class StoreReads {
     const bytes = key === undefined ? 0 : (this.#node.get(key)?.value.length ?? 0);
     const capacity = this.#waitForCapacity(bytes, reader);
     if (capacity !== undefined) await capacity;
+    reader.reauthorize();
     return this.#node.query(query);
   }
 
@@ -324,7 +327,8 @@ export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   return only.revision === 0 && isOneKey(only) ? only.start : undefined;
 }
 
-function lookUpIn(view: KeysView, key: ByteString): LookupResult {
+function lookUpIn(view: KeysView, key: ByteString, reader: Reader): LookupResult {
+  reader.reauthorize();
   return { item: view.get(key), revision: view.revision };
 }
 

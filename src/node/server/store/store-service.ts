@@ -30,7 +30,12 @@ import {
   revealsData,
 } from './key-access.ts';
 import { type AccessResult, auditAccesses, auditsKeys } from './key-audit.ts';
-import { checkAccesses, type ForbiddenKeys, ReadPermission } from './key-permissions.ts';
+import {
+  AdmittedOperation,
+  checkAccesses,
+  type ForbiddenKeys,
+  ReadPermission,
+} from './key-permissions.ts';
 import { LeasePermissions } from './lease-permissions.ts';
 import type { Listing } from './listing.ts';
 import { outcomeToError } from './outcomes.ts';
@@ -83,7 +88,7 @@ export interface WatchPermit extends Disposable {
 
 /**
  * The store interface shared by all APIs. Each method checks permissions, then limits, runs the operation and audits
- * the result. The API layers only translate messages and errors. A read that has waited is authorized again once it has
+ * the result. The API layers only translate messages and errors. A read that has waited is authorized again when it takes
  * its data, so that the rules are never older than the data.
  */
 export class StoreService {
@@ -179,19 +184,22 @@ export class StoreService {
    * requested consistency.
    */
   get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
-    return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
+    return this.#get(caller, key, (reader) => this.#reads.get(key, consistency, reader));
   }
 
   /** Reads a key linearizably, like `get`, but does not treat a missing key as an error. */
   lookUp(caller: Caller, key: ByteString): Promise<LookupResult> {
     const reads = this.#reads;
-    return this.#get(caller, key, () => reads.barrier().then(() => reads.lookUp(key, caller)));
+    return this.#get(caller, key, (reader) =>
+      reads.barrier().then(() => reads.lookUp(key, reader)),
+    );
   }
 
   /** Returns a reader that shares one barrier across many linearizable gets. If the barrier fails, they all fail. */
   reader(caller: Caller): Promise<KeyReader> {
     return this.#reads.barrier().then(
-      (): KeyReader => (key) => this.#get(caller, key, () => this.#reads.getCurrent(key, caller)),
+      (): KeyReader => (key) =>
+        this.#get(caller, key, (reader) => this.#reads.getCurrent(key, reader)),
       (error: unknown): KeyReader =>
         (key) =>
           this.#get(caller, key, () => Promise.reject(error)),
@@ -228,9 +236,9 @@ export class StoreService {
   query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
       const listener = this.#admitWrite(caller, query, { applied, failed });
-      if (listener === undefined) return;
-      const outcome = this.#reads.query(query, consistency, caller);
-      this.#reauthorized(caller, query, outcome).then(listener.applied, listener.failed);
+      const reader = new AdmittedOperation(caller, query, this.#authorization);
+      if (listener)
+        this.#reads.query(query, consistency, reader).then(listener.applied, listener.failed);
     });
   }
 
@@ -255,7 +263,8 @@ export class StoreService {
   async dryRunDeleteRange(caller: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
     this.#authorize(caller, keyAccessesOf(write));
     using _slot = this.lists.take(caller.user);
-    const { view } = await this.#reauthorized(caller, write, this.#reads.view({}, write));
+    const { view } = await this.#reads.view({}, write);
+    this.#authorize(caller, keyAccessesOf(write));
     return {
       type: 'deleteRange',
       revision: view.revision,
@@ -337,41 +346,13 @@ export class StoreService {
     checkAccesses(this.#authorization.policy, caller.user, uses);
   }
 
-  /** Returns a function that repeats `#authorize` for an operation that has just passed it. */
-  #recheckFor(caller: Caller, operation: TransactionOperation): () => void {
-    const { policy } = this.#authorization;
-    return () =>
-      policy === this.#authorization.policy
-        ? caller.reauthorize()
-        : this.#authorize(caller, keyAccessesOf(operation));
-  }
-
-  /** Even a failed read may reveal a deletion. This creates two promises fewer than `finally`. */
-  #reauthorized<Result>(
-    caller: Caller,
-    operation: TransactionOperation,
-    read: Promise<Result>,
-  ): Promise<Result> {
-    const recheck = this.#recheckFor(caller, operation);
-    return read.then(
-      (result) => {
-        recheck();
-        return result;
-      },
-      (error: unknown) => {
-        recheck();
-        throw error;
-      },
-    );
-  }
-
   /** A write that was proposed before a withdrawal may commit after it, but must not return what it has read. */
   #withholding(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
-    const recheck = this.#recheckFor(caller, command);
+    const admitted = new AdmittedOperation(caller, command, this.#authorization);
     return {
       applied: (outcome) => {
         try {
-          recheck();
+          admitted.reauthorize();
         } catch (cause) {
           const message = `the write may have been applied, but its result is withheld: ${messageOf(cause)}`;
           return listener.failed(new MokvError('OUTCOME_UNKNOWN', message, { cause }));
@@ -385,24 +366,13 @@ export class StoreService {
   #get<Result extends LookupResult | Promise<LookupResult>>(
     caller: Caller,
     key: ByteString,
-    read: () => Result,
+    read: (reader: AdmittedOperation) => Result,
   ): Result | Promise<Awaited<Result>> {
     const get = { type: 'get', key } as const;
     this.#use(caller, this.admit(caller, get));
-    if (this.#audit.reads?.overlaps(key)) return this.#getAudited(caller, key, read);
-    const found = read();
-    return found instanceof Promise
-      ? this.#reauthorized(caller, get, Promise.resolve(found))
-      : found;
-  }
-
-  #getAudited<Result extends LookupResult | Promise<LookupResult>>(
-    caller: Caller,
-    key: ByteString,
-    read: () => Result,
-  ): Promise<Awaited<Result>> {
-    const reading = (async (): Promise<Awaited<Result>> => await read())();
-    const found = this.#reauthorized(caller, { type: 'get', key }, reading);
+    const reader = new AdmittedOperation(caller, get, this.#authorization);
+    if (!this.#audit.reads?.overlaps(key)) return read(reader);
+    const found = (async (): Promise<Awaited<Result>> => await read(reader))();
     const record = (result: AccessResult): void =>
       auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
     found.then(record, (error: unknown) => record({ error }));
