@@ -17,6 +17,8 @@ export class Operator {
   readonly withdrawn = new Set<string>();
   /** By member, the edits that no later command may have overwritten. */
   readonly edits = new Map<string, string[]>();
+  /** Whether a removal without a quorum may have destroyed a committed key, which a member then cannot switch to. */
+  mayHaveLostKey = false;
   readonly #fleet: Fleet;
   readonly #random: Random;
   readonly #users: string[] = [];
@@ -165,6 +167,7 @@ export class Operator {
     for (const [operation, one] of changes) {
       const outcome = via.isUp ? await this.#fleet.changeKey(via, operation, one) : 'failed';
       outcomes.push(`${operation} ${outcome}`);
+      this.mayHaveLostKey ||= operation === 'remove' && outcome === 'local';
       if (outcome === 'failed') break;
       if (outcome === 'committed' && operation === 'remove')
         this.withdrawn.add(one.toString('base64'));

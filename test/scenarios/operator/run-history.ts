@@ -12,7 +12,8 @@ const limits = { fixesMax: 8 } as const;
  * Runs a random operator history on a cluster whose first member makes backups, then switches every member on and
  * checks that:
  *
- * - no member that the leader reaches has a withdrawn rule or key, or has lost an edit;
+ * - no member that the leader reaches has a withdrawn rule or key, or has lost an edit. If the key's successor is lost,
+ *   that holds only after the fixes;
  * - the members agree, or `doctor` names those that don't, and its fixes make them agree;
  * - `doctor` on a member that is cut off does not blame the others;
  * - a member makes backups, or `doctor` says that none does.
@@ -23,7 +24,7 @@ export async function runHistory(fleet: Fleet, seed: number, steps: number): Pro
     await operator.run(steps);
     for (const member of fleet.members) await fleet.crashAfter(member, undefined);
     for (const member of fleet.members) if (!member.isUp) await fleet.start(member);
-    await fleet.settle(() => checkMembersInContact(fleet, operator));
+    await fleet.settle(() => checkMembersInContact(fleet, operator, operator.mayHaveLostKey));
     await followAdvice(fleet, operator);
     await fleet.settle(() => checkBackups(fleet));
   } catch (cause) {
@@ -31,12 +32,16 @@ export async function runHistory(fleet: Fleet, seed: number, steps: number): Pro
   }
 }
 
-async function checkMembersInContact(fleet: Fleet, { withdrawn, edits }: Operator): Promise<void> {
+async function checkMembersInContact(
+  fleet: Fleet,
+  { withdrawn, edits }: Operator,
+  mayNeedKeyFix = false,
+): Promise<void> {
   const connected = await fleet.connected();
   expect(connected.length, 'members in contact').toBeGreaterThan(fleet.members.length / 2);
   for (const member of connected) {
     const { users, keys } = await readSharedFiles(member);
-    const stale = [...users, ...keys].filter((one) => withdrawn.has(one));
+    const stale = [...users, ...(mayNeedKeyFix ? [] : keys)].filter((one) => withdrawn.has(one));
     expect(stale, `withdrawn on ${member.name}`).toEqual([]);
     const kept = edits.get(member.name) ?? [];
     expect(users, `edits on ${member.name}`).toEqual(expect.arrayContaining(kept));
