@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { leaderStatus } from '../../../../test/support/raft/leader-status.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
@@ -52,4 +52,14 @@ it.each<Row>([
   const change = { trust, policy: allowAll().policy, call };
   const warnings = waitUntilEnforced(node as LocalNode, leaderCalls, change);
   expect(await warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
+});
+
+it('asks a member that does not answer once, and does not take that for a confirmation', async () => {
+  const raft = leaderStatus('n1', ['n1', 'n2']);
+  const node = { id: 'n1', electionTimeoutMs: 1000, status: () => ({ raft, appliedIndex: 9 }) };
+  const execute = vi.fn(() => new Promise<never>(() => undefined));
+  const call = { identity: { user: 'root', peer: '', auth: {} }, deadline: Date.now() + 900 };
+  const change = { trust: tokens, policy: allowAll().policy, call };
+  const warnings = await waitUntilEnforced(node as LocalNode, { execute }, change);
+  expect([warnings, execute.mock.calls.length]).toEqual([[expect.stringMatching(late)], 1]);
 });

@@ -13,8 +13,10 @@ import type { LocalNode } from '../local-node.ts';
 
 const limits = {
   pollMs: 10,
-  /** How long to wait for one status. As much time is left for responding before the call's deadline. */
-  statusMs: 250,
+  /** How often to check whether a member that has not answered has become stale. */
+  staleCheckMs: 100,
+  /** Stop waiting this long before the call's deadline, to leave time to respond. */
+  responseMarginMs: 250,
   /** Longer than a member that is cut off takes to notice it. */
   totalMs: 5000,
 } as const;
@@ -43,24 +45,29 @@ export async function waitUntilEnforced(
   const { appliedIndex: index, raft } = node.status();
   const notifiedAtMs = performance.now() + limits.pollMs;
   const totalMs = scaleTimeout(limits.totalMs, node);
-  const untilMs = Math.min(deadline - 2 * limits.statusMs, Date.now() + totalMs);
-  const check = async (member: Leader): Promise<string[] | undefined> => {
-    const peer = node.status().raft.peers.find(({ id }) => id === member.id);
-    if (peer?.isCurrent === false) return laggingWarnings(member.id, change);
-    const { matchIndex = 0, lastContactMs = 0 } = peer ?? {};
-    const wasNotified = matchIndex >= index && lastContactMs < performance.now() - notifiedAtMs;
+  const untilMs =
+    performance.now() + Math.min(deadline - Date.now() - limits.responseMarginMs, totalMs);
+  const peerOf = ({ id }: Leader) => node.status().raft.peers.find((peer) => peer.id === id);
+  const confirm = async (member: Leader): Promise<string[] | undefined> => {
+    await pause(limits.pollMs);
     const asked = callLeader(leaderCalls, clusterService.status, {}, { identity, member });
-    const status = await within(limits.statusMs, asked.catch(ignoreMokvError));
-    // A member returns no status if it is too old, or rejects this user.
-    if (status === undefined) return wasNotified ? [] : undefined;
-    return status.appliedIndex >= index ? appliedWarnings(status, change) : undefined;
+    const status = await asked.catch(ignoreMokvError);
+    if (status) return status.appliedIndex >= index ? appliedWarnings(status, change) : undefined;
+    // The call fails if the member is too old, or rejects this user.
+    const { matchIndex = 0, lastContactMs = 0 } = peerOf(member) ?? {};
+    return matchIndex >= index && lastContactMs < performance.now() - notifiedAtMs ? [] : undefined;
   };
   const waitFor = async (member: Leader): Promise<string[]> => {
+    let asking: Promise<string[] | undefined> | undefined;
     do {
-      await pause(limits.pollMs);
-      const warnings = await check(member);
+      if (peerOf(member)?.isCurrent === false) return laggingWarnings(member.id, change);
+      // One call at a time, however slow.
+      asking ??= confirm(member).finally(() => {
+        asking = undefined;
+      });
+      const warnings = await within(limits.staleCheckMs, asking);
       if (warnings !== undefined) return warnings;
-    } while (Date.now() < untilMs);
+    } while (performance.now() < untilMs);
     return [`this change may take a few more seconds to reach ${member.id}`];
   };
   const others = raft.configuration.servers.filter(({ id }) => id !== node.id);
