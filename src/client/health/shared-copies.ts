@@ -8,6 +8,8 @@ export interface SharedCopies {
   readonly current: readonly string[];
   /** The members that have changed it since. */
   readonly edited: readonly string[];
+  /** The members that follow the leader and have nothing to install. After a restore, they may still be behind. */
+  readonly settled?: readonly string[];
 }
 
 /** Returns undefined if no member follows the cluster's version. */
@@ -15,9 +17,9 @@ export function sharedCopies(
   view: ClusterView,
   item: 'policy' | 'gossipKeys',
 ): SharedCopies | undefined {
-  const copies = memberStatuses(view).flatMap(([id, { sharedState }]) => {
+  const copies = memberStatuses(view).flatMap(([id, { sharedState, ready }]) => {
     const copy = sharedState?.[item];
-    return copy ? { id, state: copy.state, version: copy.version ?? 0 } : [];
+    return copy ? { id, ready, state: copy.state, version: copy.version ?? 0 } : [];
   });
   if (copies.length === 0) return undefined;
   // A member that is cut off does not know of later versions.
@@ -28,5 +30,6 @@ export function sharedCopies(
       .filter(({ state, version }) => (version < newest ? 'behind' : state) === wanted)
       .map(({ id }) => id)
       .toSorted();
-  return { behind: idsIn('behind'), current: idsIn('current'), edited: idsIn('edited') };
+  const settled = installed.filter(({ ready }) => ready).map(({ id }) => id);
+  return { behind: idsIn('behind'), current: idsIn('current'), edited: idsIn('edited'), settled };
 }

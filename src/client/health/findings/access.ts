@@ -57,7 +57,6 @@ function* differenceFindings(facts: HealthContext): Findings {
       ...kind,
       noun: 'access rules',
       digests: digestsOf(facts),
-      leaderId: facts.status.leaderId,
       chooseFix: (id) =>
         `compare them with 'mokv acl policy get --node ${id} | mokv acl policy diff -', then apply the correct rules with 'mokv acl policy set FILE'`,
     });

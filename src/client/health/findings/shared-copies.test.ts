@@ -43,3 +43,14 @@ it('does not advise waiting if the leader was restored with outdated rules', () 
     fix: expect.stringContaining('mokv acl policy get --node n2'),
   });
 });
+
+it('gives that fix also once the restored member is a follower, but not while it installs', () => {
+  const fixes = (last: string) =>
+    findings('current 2 new', 'current 2 new', last)
+      .map(({ fix }) => fix)
+      .join();
+  expect(fixes('current 1 old')).toMatch(
+    /acl policy get --node n1.*gossip keys use|gossip keys use.*acl policy get --node n1/,
+  );
+  expect(fixes('behind 1 old')).not.toMatch(/acl policy|keys use/);
+});

@@ -6,16 +6,14 @@ interface Differences extends Pick<Finding, 'code' | 'severity' | 'check'> {
   readonly noun: string;
   /** By member. */
   readonly digests: ReadonlyMap<string, string>;
-  /** Given for the policy. A leader's is behind only after a restore from outdated files, and stays so. */
-  readonly leaderId?: string;
   /** The fix for an edit. It leaves the choice to the operator, because an edit may have restored an old file. */
   chooseFix(id: string): string;
 }
 
 /** Reports the members of a managed cluster whose access rules or gossip keys differ. */
 export function* copyFindings(
-  { behind, current, edited }: SharedCopies,
-  { noun, digests, leaderId = '', chooseFix, ...kind }: Differences,
+  { behind, current, edited, settled = [] }: SharedCopies,
+  { noun, digests, chooseFix, ...kind }: Differences,
 ): Findings {
   const { groups } = computeAgreement(digests);
   if (groups.length < 2) return;
@@ -29,8 +27,8 @@ export function* copyFindings(
       subjects: lagging,
       what: `the ${noun} on ${lagging.join(', ')} are out of date`,
       evidence,
-      fix: lagging.includes(leaderId)
-        ? chooseFix(current[0] ?? edited[0] ?? leaderId)
+      fix: lagging.some((id) => settled.includes(id))
+        ? chooseFix(current[0] ?? edited[0] ?? 'NODE')
         : 'a member installs the current ones when it reaches the leader; fix its other findings first',
     };
   }
