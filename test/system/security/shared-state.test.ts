@@ -219,10 +219,17 @@ describe('the policy and gossip keys of a managed cluster', () => {
     await eventually(async () => JSON.parse(await read(n1, 'gossip.key'))).toEqual([own, added]);
   });
 
-  it('keeps the newer policy of the others when a member that missed it is restored', async () => {
+  it('keeps the newer policy and keys of the others when a member that missed them is restored', async () => {
     await mustRun(n1, `acl policy set ${await policyFile('shop')}`);
     await n3.end('SIGKILL');
     await mustRun(n1, `acl policy set ${await policyFile('bank')} --skip-silent`);
+    const [kept, removed] = JSON.parse(await read(n1, 'gossip.key'));
+    const haveRemovedKey = () =>
+      Promise.all(
+        [n1, n2, n3].map(async (one) => (await read(one, 'gossip.key')).includes(removed)),
+      );
+    await eventually(() => mustRun(n1, 'gossip members')).toMatch(/n3.*failed/);
+    await mustRun(n1, `gossip keys remove ${removed}`);
     await Promise.all([n1.end('SIGKILL'), n2.end('SIGKILL')]);
     await Promise.all([n1, n2, n3].map((one) => rm(file(one, 'data'), { recursive: true })));
     expect(await n3.run(['data', 'restore', join(directory, 'backup.snap')])).toMatchObject({
@@ -237,5 +244,11 @@ describe('the policy and gossip keys of a managed cluster', () => {
     expect(await Promise.all([n1, n2, n3].map(usersOn))).toEqual([['bank'], ['bank'], ['shop']]);
     await mustRun(n1, 'acl policy sync --yes');
     expect(await Promise.all([n1, n2, n3].map(usersOn))).toEqual([['bank'], ['bank'], ['bank']]);
+    expect(await haveRemovedKey()).toEqual([false, false, true]);
+    expect(await findings(n1, 'gossip-keys-differ')).toMatchObject([
+      { subjects: ['n3'], remedy: expect.stringContaining('gossip keys use') },
+    ]);
+    await mustRun(n1, `gossip keys use ${kept}`);
+    await eventually(haveRemovedKey).toEqual([false, false, false]);
   });
 });

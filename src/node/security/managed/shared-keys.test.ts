@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { fingerprintOf } from '../../../shared/cluster/gossip-keys.ts';
 import { noTrust } from '../../kv/trust.ts';
+import { stateOfCopy } from './shared-copy.ts';
 import { sharedKeys } from './shared-keys.ts';
 
 const [a, b, c] = [1, 2, 3].map((fill) => Buffer.alloc(32, fill)) as [Buffer, Buffer, Buffer];
@@ -22,4 +23,16 @@ it.each([
   const gossipKeys = { version: 1, fingerprints: wanted.map(fingerprintOf) };
   const outcome = await item.install({ ...noTrust, gossipKeys }).catch(({ code }) => code);
   expect([gossip.ownKeys, outcome]).toEqual([after, isComplete ? undefined : 'NOT_FOUND']);
+});
+
+it.each([
+  ['does not fetch a key that it has removed', [a], [a, b], 'current'],
+  ['drops a key whose removal it has missed', [a, b], [a], 'behind'],
+])('in a restored cluster, a member %s', (_, ownKeys, restored, state) => {
+  const gossip = { ownKeys, replaceKeys: async () => undefined };
+  const item = sharedKeys(gossip, async () => [], { recordNodeAction: () => undefined });
+  const gossipKeys = { version: 0, fingerprints: restored.map(fingerprintOf) };
+  const digest = item.digest() ?? '';
+  const copy = { digest, installed: { version: 3, digest } };
+  expect(stateOfCopy(item.versionIn({ ...noTrust, gossipKeys }), copy)).toBe(state);
 });

@@ -17,17 +17,24 @@ export function sharedKeys(
   audit: Pick<AuditLog, 'recordNodeAction'>,
 ): SharedItem {
   const ownFingerprints = (): string[] => gossip.ownKeys.map(fingerprintOf);
+  const lacking = (all: string[]): string[] =>
+    all.filter((one) => !ownFingerprints().includes(one));
   return {
     label: 'gossip keys',
     tag: gossipTags.keys,
     versionIn: ({ gossipKeys: keys }) =>
-      keys && { version: keys.version, digest: keysDigest(keys.fingerprints) },
+      keys && {
+        version: keys.version,
+        digest: keysDigest(keys.fingerprints),
+        // Dropping keys can bring nothing back, so a member follows an inherited version that only does that.
+        isInherited: keys.version === 0 && lacking(keys.fingerprints).length > 0,
+      },
     digest: () => (gossip.ownKeys.length === 0 ? undefined : keysDigest(ownFingerprints())),
     install: async ({ gossipKeys }) => {
       if (gossipKeys === undefined) return;
       const { version, fingerprints } = gossipKeys;
-      const lacking = fingerprints.filter((one) => !ownFingerprints().includes(one));
-      const known = [...gossip.ownKeys, ...(lacking.length > 0 ? await fetch(lacking) : [])];
+      const wanted = lacking(fingerprints);
+      const known = [...gossip.ownKeys, ...(wanted.length > 0 ? await fetch(wanted) : [])];
       const found = fingerprints.map((one) => known.find((key) => fingerprintOf(key) === one));
       const [primary, ...others] = found;
       // A key that has been removed must go, even if another one is unavailable.
