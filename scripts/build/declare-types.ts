@@ -44,6 +44,7 @@ function emitDeclarations(sources: readonly string[]): void {
     noEmit: false,
     declaration: true,
     emitDeclarationOnly: true,
+    stripInternal: true,
     rewriteRelativeImportExtensions: true,
     rootDir: '../src',
     outDir: 'declarations',

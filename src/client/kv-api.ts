@@ -14,8 +14,13 @@ export type Bytes = string | Uint8Array;
 export interface CallOptions {
   /** The timeout in milliseconds. Defaults to 5 s, or 30 s for streams. Excludes the time in a listing's loop body. */
   readonly timeoutMs?: number | undefined;
-  /** An absolute deadline in Unix milliseconds. If `timeoutMs` is also set, the earlier one applies. */
+  /**
+   * An absolute deadline in Unix milliseconds. If `timeoutMs` is also set, the earlier one applies. Setting the clock
+   * during the call does not change the time that remains.
+   */
   readonly deadline?: number | undefined;
+  /** @internal The deadline as a `performance.now()` time. `validateOptions` replaces `deadline` with it. */
+  readonly endsAt?: number | undefined;
   /** Idle timeout: how many milliseconds a long call may go without progress. Any deadline still applies. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -2,6 +2,7 @@
  * Registers the `mokv:///host:port,host:port` target scheme with grpc-js, for use with generated stubs. These channels
  * send writes to the leader and reads to followers, and track leader and membership changes.
  */
+
 import { type ChannelCredentials, credentials, experimental } from '@grpc/grpc-js';
 import {
   buildSecureContext,
@@ -10,6 +11,7 @@ import {
   tlsPemsOf,
 } from '../shared/formats/pem.ts';
 import { buildCaBundle, lacksRoot } from '../shared/net/ca-bundle.ts';
+import { unixTimeMs } from '../shared/time/clocks.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
 
@@ -23,7 +25,7 @@ export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredent
   const all = trusted.map(({ certificate }) => certificate);
   const options = {
     ...tlsPemsOf(pair),
-    ca: buildCaBundle(trusted, Date.now()),
+    ca: buildCaBundle(trusted, unixTimeMs()),
     // If an intermediate CA is trusted without its root, have OpenSSL check its validity period during handshakes. A
     // grpc-js channel never rebuilds its TLS context, so the CA cannot be removed from the bundle when it expires.
     allowPartialTrustChain: all.some((one) => lacksRoot(one, all)),

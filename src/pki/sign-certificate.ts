@@ -1,3 +1,4 @@
+import { unixTimeMs } from '../shared/time/clocks.ts';
 import 'reflect-metadata';
 import { randomBytes, type webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -45,7 +46,7 @@ export async function signCertificate(
   content: CertificateContent,
 ): Promise<Uint8Array> {
   const certificate = await x509.X509CertificateGenerator.create({
-    serialNumber: newSerial(randomBytes, Date.now()),
+    serialNumber: newSerial(randomBytes, unixTimeMs()),
     subject: content.subject,
     issuer: signer.name,
     notBefore: content.notBefore,

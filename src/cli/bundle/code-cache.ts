@@ -13,6 +13,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { pruneCodeCache } from './prune-code-cache.ts';
 
 const limits = {
@@ -125,7 +126,7 @@ function readTrustedFile(file: string): Buffer {
     const isOwn =
       process.getuid === undefined || (uid === process.getuid() && (mode & 0o022) === 0);
     if (!isOwn) return Buffer.alloc(0);
-    if (Date.now() - mtimeMs > limits.touchAfterMs) markUsed(descriptor);
+    if (unixTimeMs() - mtimeMs > limits.touchAfterMs) markUsed(descriptor);
     return readFileSync(descriptor);
   } finally {
     closeSync(descriptor);

@@ -1,5 +1,6 @@
 import { lstatSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 
 const limits = { unusedMs: 30 * 24 * 60 * 60 * 1000 } as const;
 
@@ -33,7 +34,7 @@ function pruneDirectory(directory: string): void {
 
 function isUnused(path: string): boolean {
   const found = lstatSync(path, { throwIfNoEntry: false });
-  return found?.isFile() === true && Date.now() - found.mtimeMs > limits.unusedMs;
+  return found?.isFile() === true && unixTimeMs() - found.mtimeMs > limits.unusedMs;
 }
 
 function attempt(work: () => void): void {

@@ -155,9 +155,9 @@ async function checkNodes(
   const targets = all
     ? await listNodes(cluster, call)
     : cluster.endpoints.map((at): NodeTarget => ({ id: formatHostPort(at), at }));
-  const deadline = Math.min(call.deadline, Date.now() + limits.nodeMs);
+  const endsAt = Math.min(call.endsAt, performance.now() + limits.nodeMs);
   const healths = targets.map(async (target) =>
-    toNodeHealth(target, await orFailure(cluster.status({ ...call, deadline, at: target.at }))),
+    toNodeHealth(target, await orFailure(cluster.status({ ...call, endsAt, at: target.at }))),
   );
   return Promise.all(healths);
 }

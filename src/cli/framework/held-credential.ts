@@ -7,6 +7,7 @@ import { formatTimeLeft } from '../../client/health/active-certificates.ts';
 import { commonNameOf, expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { variableNames } from './environment.ts';
 
 interface Warning {
@@ -37,7 +38,7 @@ export class HeldCredential {
 
   /** Undefined once the credential has expired, because calls then fail with their own error. */
   warning(): Warning | undefined {
-    const [info, now] = [this.#info(), Date.now()];
+    const [info, now] = [this.#info(), unixTimeMs()];
     if (info === undefined || info.expiryMs <= now || !expiresSoon(info, now)) return undefined;
     const { user, expiryMs } = info;
     const kind = this.security.token ? 'token' : 'certificate';
@@ -50,7 +51,7 @@ export class HeldCredential {
 
   hintIfExpired(): string | undefined {
     const info = this.#info();
-    return info && info.expiryMs <= Date.now() ? this.#hint(info.user) : undefined;
+    return info && info.expiryMs <= unixTimeMs() ? this.#hint(info.user) : undefined;
   }
 
   #info(): CredentialInfo | undefined {
@@ -58,7 +59,7 @@ export class HeldCredential {
     if (security.token)
       return security.token() === this.#described?.token ? this.#described.info : undefined;
     // An idle client hasn't noticed if its files were renewed, so reload them before reporting anything.
-    if (expiresSoon(validityOf(security.certificate()), Date.now())) security.secureContext();
+    if (expiresSoon(validityOf(security.certificate()), unixTimeMs())) security.secureContext();
     const certificate = security.certificate();
     return { user: commonNameOf(certificate) ?? '', ...validityOf(certificate) };
   }

@@ -4,7 +4,7 @@ import { clusterService, healthService } from '../../api/services.ts';
 import { absentMember, clusterVersionError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
-import { withSharedDeadline } from '../connection/call-limits.ts';
+import { remainingMs, withSharedDeadline } from '../connection/call-limits.ts';
 import type { ClusterView } from '../health/cluster-view.ts';
 import { type MemberRecord, memberNotFound, memberRecords } from '../health/members.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
@@ -153,7 +153,7 @@ export class ClusterClient {
     onAbsent?: (reason: MokvError) => void,
   ): Promise<void> {
     const options = { patienceMs: limits.leaderMs, ...withSharedDeadline(call) };
-    const deadline = options.deadline ?? Date.now() + (options.patienceMs ?? limits.leaderMs);
+    const endsAt = options.endsAt ?? performance.now() + (options.patienceMs ?? limits.leaderMs);
     for (let waitMs: number = limits.absentMs; ; ) {
       try {
         const request = { ...member, waitMs };
@@ -161,7 +161,7 @@ export class ClusterClient {
         return;
       } catch (error) {
         if (!(error instanceof MokvError) || error.metadata.reason !== absentMember) throw error;
-        waitMs = Math.min(deadline - Date.now() - limits.finalAttemptMs, limits.leaderMs);
+        waitMs = Math.min(remainingMs(endsAt) - limits.finalAttemptMs, limits.leaderMs);
         if (waitMs <= 0) throw error;
         onAbsent?.(error);
       }

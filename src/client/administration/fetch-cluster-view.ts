@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { contactMsMax, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { type CallLimits, withSharedDeadline } from '../connection/call-limits.ts';
 import { droppedConnection } from '../connection/connection-pool.ts';
 import {
@@ -53,19 +54,20 @@ export async function fetchClusterView(
     const { nodeId, wallClockMs } = node;
     nodes.set(nodeId, node);
     if (wallClockMs)
-      clocks.set(nodeId, { minMs: wallClockMs - Date.now(), maxMs: wallClockMs - sentMs });
+      clocks.set(nodeId, { minMs: wallClockMs - unixTimeMs(), maxMs: wallClockMs - sentMs });
     return node;
   };
-  const startedMs = Date.now();
+  const startedMs = unixTimeMs();
   const first = record(await cluster.status(call), startedMs);
-  const { deadline = Number.POSITIVE_INFINITY, signal } = call;
+  const { endsAt = Number.POSITIVE_INFINITY, signal } = call;
   /**
    * Returns the deadline and signal for one request. The timeout is `ms` scaled by the election timeout, and is capped
    * at `share` (0 to 1) of the caller's remaining time. A share below 1 leaves time to retry through the leader.
    */
   const within = (ms: number, share = 1): CallLimits => ({
-    deadline:
-      Date.now() + Math.min(scaleTimeout(ms, first), Math.floor(share * (deadline - Date.now()))),
+    endsAt:
+      performance.now() +
+      Math.min(scaleTimeout(ms, first), Math.floor(share * (endsAt - performance.now()))),
     signal,
   });
   /**
@@ -73,7 +75,7 @@ export async function fetchClusterView(
    * the error if the request failed.
    */
   const collect = async (id: string | undefined, response: Promise<Status | undefined>) => {
-    const sentMs = Date.now();
+    const sentMs = unixTimeMs();
     try {
       const node = await response;
       if (node && node.nodeId === (id ?? node.nodeId)) record(node, sentMs);
@@ -102,7 +104,7 @@ export async function fetchClusterView(
   };
   const queryThroughLeader = async (id: string): Promise<void> => {
     // Don't mark the member unresponsive if the caller's deadline shortened the timeout.
-    const hasTime = Date.now() + scaleTimeout(contactMsMax, first) < deadline;
+    const hasTime = performance.now() + scaleTimeout(contactMsMax, first) < endsAt;
     const failure = await collect(id, cluster.relayedStatus(id, within(contactMsMax)));
     if (hasTime && isTimeout(failure)) unresponsive.push(id);
   };
@@ -127,7 +129,7 @@ export async function fetchClusterView(
   await Promise.all(status.servers.map(queryDirectly));
   const sorted = new Map([...nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
   const view = { first, status, pool, nodes: sorted, clocks, failures, unresponsive };
-  return { ...view, now: Date.now(), rapidElections };
+  return { ...view, now: unixTimeMs(), rapidElections };
 }
 
 /** Reads any one node's recent events. Their age is measured on its clock or, if that is unknown, a peer's. */
@@ -140,7 +142,7 @@ async function fetchRapidElections(
   for await (const event of cluster.events({ last: electionLimits.eventsMax }, call))
     events.push(event);
   const offset = clocks.get(events[0]?.nodeId ?? '') ?? [...clocks.values()][0];
-  return findRapidElections(events, Date.now() + (offset?.minMs ?? 0));
+  return findRapidElections(events, unixTimeMs() + (offset?.minMs ?? 0));
 }
 
 function isTimeout(failure: MokvError | undefined): boolean {

@@ -88,9 +88,7 @@ export class NodeCalls {
   ): AsyncGenerator<Response, void, void> {
     const { at, ...checked } = validateOptions('node', given);
     const options =
-      checked.patienceMs === undefined
-        ? { deadline: Number.POSITIVE_INFINITY, ...checked }
-        : checked;
+      checked.patienceMs === undefined ? { endsAt: Number.POSITIVE_INFINITY, ...checked } : checked;
     const kind = callKinds.query;
     try {
       if (at === undefined) {

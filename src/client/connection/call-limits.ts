@@ -1,5 +1,7 @@
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isTime } from '../../shared/formats/check-fields.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { CallOptions } from '../kv-api.ts';
 
 /** Default call timeout, used when neither the call nor the client sets one. */
@@ -13,8 +15,8 @@ export const timerMsMax = 2 ** 31 - 1;
 
 /** Client-side timeouts and cancellation for a single call. */
 export interface CallLimits {
-  /** The time at which the call times out, in Unix milliseconds. */
-  readonly deadline: number;
+  /** The deadline, as a `performance.now()` time. */
+  readonly endsAt: number;
   /** Idle timeout: how long the call may go without making progress. */
   readonly patienceMs?: number | undefined;
   /** For a response stream, the total time that its reader may wait for messages. */
@@ -46,10 +48,10 @@ export interface AttemptControl {
  */
 export function withIdleTimeout(
   call: CallLimits,
-  { deadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
+  { endsAt = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
   if (patienceMs === undefined) return call;
-  return { ...call, deadline: timeoutMs === undefined ? deadline : call.deadline, patienceMs };
+  return { ...call, endsAt: timeoutMs === undefined ? endsAt : call.endsAt, patienceMs };
 }
 
 /**
@@ -58,23 +60,36 @@ export function withIdleTimeout(
  */
 export function withListingTimeout(
   call: CallLimits,
-  { deadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
+  { endsAt = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
   const hasTimeout = timeoutMs !== undefined || patienceMs === undefined;
-  const waitMs = hasTimeout && call.deadline < deadline ? call.deadline - Date.now() : undefined;
-  return { ...call, deadline, patienceMs, waitMs };
+  const waitMs = hasTimeout && call.endsAt < endsAt ? remainingMs(call.endsAt) : undefined;
+  return { ...call, endsAt, patienceMs, waitMs };
 }
 
-/** Returns the caller's effective deadline: the earlier of `deadline` and now plus `timeoutMs`. */
-export function deadlineOf({ deadline, timeoutMs }: CallOptions): number | undefined {
-  if (timeoutMs === undefined) return deadline;
-  return Math.min(Date.now() + timeoutMs, deadline ?? Number.POSITIVE_INFINITY);
+/** Returns the whole milliseconds until a `performance.now()` time. Negative once it has passed. */
+export function remainingMs(endsAt: number): number {
+  return Math.ceil(endsAt - performance.now());
 }
 
-/** Converts `timeoutMs` to a deadline shared by all calls in a multi-call operation. */
-export function withSharedDeadline<Options extends CallOptions>(options: Options): Options {
+/** Replaces a valid `deadline` with `endsAt`, so that setting the wall clock no longer affects the call. */
+export function withMonotonicDeadline<Options extends CallOptions>(options: Options): Options {
+  const { deadline } = options;
+  if (deadline === undefined || isTime(deadline) !== undefined) return options;
+  return { ...options, deadline: undefined, endsAt: performance.now() + (deadline - unixTimeMs()) };
+}
+
+/** Returns the effective deadline of validated options: the earlier of `endsAt` and now plus `timeoutMs`. */
+export function deadlineOf({ endsAt, timeoutMs }: CallOptions): number | undefined {
+  if (timeoutMs === undefined) return endsAt;
+  return Math.min(performance.now() + timeoutMs, endsAt ?? Number.POSITIVE_INFINITY);
+}
+
+/** Converts `deadline` and `timeoutMs` to an `endsAt` shared by all calls in a multi-call operation. */
+export function withSharedDeadline<Options extends CallOptions>(given: Options): Options {
+  const options = withMonotonicDeadline(given);
   if (options.timeoutMs === undefined) return options;
-  return { ...options, deadline: deadlineOf(options), timeoutMs: undefined };
+  return { ...options, endsAt: deadlineOf(options), timeoutMs: undefined };
 }
 
 /** Sleeps for `ms`. Rejects with CANCELLED if `signal` aborts or the client closes first. */

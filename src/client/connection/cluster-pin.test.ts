@@ -133,6 +133,6 @@ async function told<Result>(call: Promise<Result>): Promise<Result> {
   }
 }
 
-function soon(): { readonly deadline: number } {
-  return { deadline: Date.now() + 30_000 };
+function soon(): { readonly endsAt: number } {
+  return { endsAt: performance.now() + 30_000 };
 }

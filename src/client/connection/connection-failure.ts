@@ -7,6 +7,7 @@ import {
   isVerificationError,
 } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
 import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';
@@ -172,7 +173,7 @@ function explainError(
       ? "check the system clocks and the node's log; unless the node is managed, renew the certificate with 'mokv cert renew' or through its CA"
       : caHint(credentials.files.cacert);
     const defect =
-      credentials.caProblem() ?? describeVerifyError(peerCertificate, code, Date.now());
+      credentials.caProblem() ?? describeVerifyError(peerCertificate, code, unixTimeMs());
     return incompatibleError(address, defect, hint, error);
   }
   return networkError(error, address);

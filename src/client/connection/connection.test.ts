@@ -70,7 +70,7 @@ describe('a call', () => {
       seen = headers;
       succeed(stream, []);
     };
-    await list(Date.now() + 60_000);
+    await list(performance.now() + 60_000);
     expect(seen).toMatchObject({
       ':method': 'POST',
       ':path': '/api.KV/List',
@@ -140,7 +140,7 @@ describe('a call', () => {
       stream.on('error', () => undefined);
       stream.on('close', () => closed.resolve(stream.rstCode));
     };
-    await expect(list(Date.now() + 200)).rejects.toMatchObject({ code: 4, source: 'caller' });
+    await expect(list(performance.now() + 200)).rejects.toMatchObject({ code: 4, source: 'caller' });
     expect(await closed.promise).toBe(8); // CANCEL
     expect(connection.inFlight).toBe(0);
   });
@@ -159,7 +159,7 @@ describe('a call whose reader pauses', () => {
       stream.resume().on('close', () => session?.ping(() => arrived.resolve(session)));
       stream.end(Buffer.concat(keys.map(messageOf)));
     };
-    const call = { deadline: Number.POSITIVE_INFINITY };
+    const call = { endsAt: Number.POSITIVE_INFINITY };
     await connection.ready(call);
     const messages = connection.stream(kvService.list, {}, call);
     await messages.next();
@@ -186,7 +186,7 @@ describe('a call whose reader pauses', () => {
 });
 
 describe('a call with an idle timeout', () => {
-  const endless = { deadline: Number.POSITIVE_INFINITY };
+  const endless = { endsAt: Number.POSITIVE_INFINITY };
 
   it('continues while messages arrive and times out when they stop', async () => {
     const keys = ['a', 'b', 'c', 'd', 'e'];
@@ -239,8 +239,8 @@ describe('a server that disconnects', () => {
   });
 });
 
-async function list(deadline = Date.now() + 5000): Promise<string[]> {
-  const call = { deadline };
+async function list(endsAt = performance.now() + 5000): Promise<string[]> {
+  const call = { endsAt };
   await connection.ready(call);
   const keys: string[] = [];
   for await (const { key } of connection.stream(kvService.list, {}, call)) keys.push(key);

@@ -7,7 +7,7 @@ import { tokenInfoHeader } from '../../api/token-header.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
-import { type AttemptControl, type CallLimits, pause } from './call-limits.ts';
+import { type AttemptControl, type CallLimits, pause, remainingMs } from './call-limits.ts';
 import { type FailedCall, malformedResponse } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { diagnoseConnection } from './connection-failure.ts';
@@ -113,15 +113,15 @@ export class Connection {
    * nothing was sent.
    */
   async ready(call: CallLimits, wait: Wait = 'fully'): Promise<void> {
-    const { deadline, signal } = call;
+    const { endsAt, signal } = call;
     this.#subchannel.checkRenewal();
-    const giveUpAt = Math.min(deadline, Date.now() + this.#waitMs(wait));
+    const giveUpAt = Math.min(endsAt, performance.now() + this.#waitMs(wait));
     for (;;) {
       const { state } = this.#subchannel;
       if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
       if (state === 'closed') throw new MokvError('CANCELLED', 'the client was closed');
       if (state === 'ready') return;
-      if (Date.now() >= giveUpAt) throw this.#timeoutError();
+      if (performance.now() >= giveUpAt) throw this.#timeoutError();
       this.#isMokv = false;
       const attempt = await withinLimits(this.#subchannel.connect(), giveUpAt, call);
       if (attempt === 'abandoned') throw this.#timeoutError();
@@ -184,7 +184,7 @@ export class Connection {
     listener: CallListener<Response>,
     control?: AttemptControl,
   ): OpenCall<RequestShape, Response> {
-    return this.#open(method, { deadline: Number.POSITIVE_INFINITY, control }, listener);
+    return this.#open(method, { endsAt: Number.POSITIVE_INFINITY, control }, listener);
   }
 
   /** Forces new calls to reconnect. In-flight calls continue. */
@@ -234,7 +234,7 @@ export class Connection {
     // Don't ask the server to forward long-lived streams to the leader. Any node can serve them, and they might run on
     // a different HTTP/2 session from the one for which forwarding was enabled.
     const forwards = !isLongLived && this.#subchannel.session?.forwards;
-    const headers = callHeaders(this.#target, method.path, callLimits.deadline);
+    const headers = callHeaders(this.#target, method.path, callLimits.endsAt);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
     Object.assign(headers, this.#headers);
@@ -310,7 +310,7 @@ function withinLimits<Result>(
 ): Promise<Result | 'abandoned' | undefined> {
   const abandoned = Promise.withResolvers<'abandoned'>();
   if (control !== undefined) control.abandon = () => abandoned.resolve('abandoned');
-  return within(Math.max(endsAt - Date.now(), 0), result, abandoned.promise, signal);
+  return within(Math.max(remainingMs(endsAt), 0), result, abandoned.promise, signal);
 }
 
 async function sendAll<RequestShape>(
@@ -328,7 +328,7 @@ async function sendAll<RequestShape>(
 function callHeaders(
   { scheme, authority }: CallTarget,
   path: string,
-  deadline: number,
+  endsAt: number,
 ): OutgoingHttpHeaders {
   const headers = {
     ':method': 'POST',
@@ -338,8 +338,8 @@ function callHeaders(
     te: 'trailers',
     'content-type': 'application/grpc',
   };
-  if (deadline === Number.POSITIVE_INFINITY) return headers;
-  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(deadline - Date.now(), 1)) };
+  if (endsAt === Number.POSITIVE_INFINITY) return headers;
+  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(remainingMs(endsAt), 1)) };
 }
 
 /** Adds the token, if any, to the request headers. Returns a listener if they also ask for `tokenInfoHeader`. */

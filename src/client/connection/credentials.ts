@@ -27,6 +27,7 @@ import { commonNameOf, describeValidityError } from '../../shared/net/certificat
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { Sourced } from '../contexts/resolve-security.ts';
@@ -169,7 +170,7 @@ export function createCredentials(
       // consistent again.
       if (!(error instanceof MokvError)) throw error;
     }
-    if (!buildCaBundle(identity.trusted, Date.now()).equals(identity.ca)) {
+    if (!buildCaBundle(identity.trusted, unixTimeMs()).equals(identity.ca)) {
       identity = loadIdentity(identity.pems, files);
     }
     return identity.context;
@@ -202,7 +203,7 @@ export function createTokenCredentials(
     const trusted = readCa && parseCertificates({ name: files.cacert, content: readCa() });
     return {
       token: token(),
-      ca: trusted && buildCaBundle(trusted, Date.now()).toString(),
+      ca: trusted && buildCaBundle(trusted, unixTimeMs()).toString(),
       authorities: trusted?.map(({ certificate }) => certificate),
     };
   };
@@ -284,7 +285,7 @@ function loadIdentity(pems: Pems<Buffer>, files: CredentialFiles): Identity {
     { name: files.cert, content: pems.cert },
     { name: files.key, content: pems.key },
   );
-  const ca = buildCaBundle(trusted, Date.now());
+  const ca = buildCaBundle(trusted, unixTimeMs());
   return {
     pems,
     trusted,
@@ -305,7 +306,7 @@ function canReplace(old: X509Certificate, next: X509Certificate): boolean {
 }
 
 function findValidityProblem(certificate: X509Certificate): string | undefined {
-  return describeValidityError(certificate.toLegacyObject(), Date.now());
+  return describeValidityError(certificate.toLegacyObject(), unixTimeMs());
 }
 
 /** The extended key usage clientAuth (RFC 5280 §4.2.1.12). */

@@ -3,7 +3,7 @@ import { encodeMessageFrame, MessageSplitter } from '../../api/message-frame.ts'
 import type { Method } from '../../api/services.ts';
 import { onAbort } from '../../shared/async/abort.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { type AttemptControl, type CallLimits, timerMsMax } from './call-limits.ts';
+import { type AttemptControl, type CallLimits, remainingMs, timerMsMax } from './call-limits.ts';
 import {
   cancelledError,
   connectionLostError,
@@ -60,7 +60,7 @@ export class OpenCall<RequestShape, Response> {
   constructor(
     stream: ClientHttp2Stream,
     method: ClientCodec<RequestShape, Response>,
-    { deadline, patienceMs, waitMs = Number.POSITIVE_INFINITY, signal, control }: CallLimits,
+    { endsAt, patienceMs, waitMs = Number.POSITIVE_INFINITY, signal, control }: CallLimits,
     listener: CallListener<Response>,
   ) {
     this.#stream = stream;
@@ -71,7 +71,7 @@ export class OpenCall<RequestShape, Response> {
     this.#waitMs = waitMs;
     if (control !== undefined) control.abandon = (reason) => this.abandon(reason);
     this.#interruption = onAbort(signal, () => this.cancel());
-    const ms = deadline - Date.now();
+    const ms = remainingMs(endsAt);
     if (ms <= timerMsMax) {
       this.#deadlineTimer = setTimeout(() => this.#end(deadlineError()), Math.max(ms, 0));
     }
@@ -155,7 +155,7 @@ export class OpenCall<RequestShape, Response> {
 
   /** Waits for the next message of a response stream. Only this time counts toward `waitMs` and the idle timeout. */
   async waitFor(arrival: Promise<void>): Promise<void> {
-    const startedMs = Date.now();
+    const startedMs = performance.now();
     const timer =
       this.#waitMs <= timerMsMax
         ? setTimeout(() => this.#end(deadlineError()), Math.max(this.#waitMs, 0))
@@ -165,7 +165,7 @@ export class OpenCall<RequestShape, Response> {
     await arrival;
     this.#isReaderBusy = true;
     clearTimeout(timer);
-    this.#waitMs -= Date.now() - startedMs;
+    this.#waitMs -= performance.now() - startedMs;
   }
 
   /** Fails the call with CANCELLED, unless it has already finished. */

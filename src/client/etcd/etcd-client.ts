@@ -21,6 +21,8 @@ import {
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { remainingMs } from '../connection/call-limits.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
 
 const limits = {
@@ -173,7 +175,7 @@ export class EtcdClient implements Disposable {
   async #connect(): Promise<void> {
     const { signal, patienceMs } = this.#access;
     const channel = this.#client.getChannel();
-    const deadline = Date.now() + Math.min(limits.connectMs, patienceMs);
+    const endsAt = performance.now() + Math.min(limits.connectMs, patienceMs);
     // Closing the client changes the channel state, which wakes the loop below.
     using _ = onAbort(signal, () => this.#client.close());
     for (;;) {
@@ -182,7 +184,7 @@ export class EtcdClient implements Disposable {
       if (state === connectivityState.READY) return;
       if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
       const timedOut = await new Promise((end) =>
-        channel.watchConnectivityState(state, deadline, end),
+        channel.watchConnectivityState(state, unixTimeMs() + remainingMs(endsAt), end),
       );
       if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
     }
@@ -272,7 +274,7 @@ function parseEtcdEndpoint(endpoint: string, { cacert, identity }: EtcdAccess): 
 
 function secureContextFor({ cacert, identity }: EtcdAccess): SecureContext {
   const file = (name: string) => ({ name, content: readSmallFileSync(name).bytes });
-  const trust = cacert ? { ca: buildCaBundle(parseCertificates(file(cacert)), Date.now()) } : {};
+  const trust = cacert ? { ca: buildCaBundle(parseCertificates(file(cacert)), unixTimeMs()) } : {};
   const own = identity && tlsPemsOf(parseKeyPair(file(identity.cert), file(identity.key)));
   return buildSecureContext({ ...trust, ...own }, identity?.cert ?? `${cacert}`);
 }

@@ -13,14 +13,14 @@ export type KeepLease = (call: CallOptions) => Promise<number>;
  * with the last error if no server was reachable for a full TTL.
  */
 export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Promise<void> {
-  let deadline: number | undefined;
+  let endsAt: number | undefined;
   try {
     while (!signal.aborted) {
-      const sentAt = Date.now();
-      const ttlMs = await keep({ deadline, signal });
-      deadline = sentAt + ttlMs;
+      const sentAt = performance.now();
+      const ttlMs = await keep({ endsAt, signal });
+      endsAt = sentAt + ttlMs;
       // Measure the interval from when the renewal was sent, because a renewal can take seconds on a slow disk.
-      const waitMs = Math.max(sentAt + ttlMs / renewalsPerTtl - Date.now(), 0);
+      const waitMs = Math.max(sentAt + ttlMs / renewalsPerTtl - performance.now(), 0);
       await within(Math.min(waitMs, timerMsMax), signal);
     }
   } catch (error) {

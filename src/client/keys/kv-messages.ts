@@ -1,6 +1,7 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { toValueBytes, toWireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,
@@ -229,7 +230,7 @@ function toAuthor({ user, timeMs, note, changeset }: api.IAuthor): Author {
 /** Returns the remaining TTL. Release 0.1 does not report it, so it is then estimated from the local clock. */
 function remainingTtl({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
   if (!expiresAtMs) return undefined;
-  return remainingMs ?? Math.max(expiresAtMs - Date.now(), 0);
+  return remainingMs ?? Math.max(expiresAtMs - unixTimeMs(), 0);
 }
 
 export function toItemRead(response: api.IGetResponse): ItemRead {

@@ -125,14 +125,14 @@ export class LockKey {
     checkKey(name);
     const options = validateOptions('lock', given);
     const { ttlMs = limits.defaultTtlMs } = options;
-    const deadline = deadlineOf(options);
+    const endsAt = deadlineOf(options);
     const timer = new AbortController();
     using either = new LinkedAbortController(options.signal, timer.signal);
     const { signal } = either;
-    const stop = deadline === undefined ? undefined : abortAfter(timer, deadline - Date.now());
+    const stop = endsAt === undefined ? undefined : abortAfter(timer, endsAt - performance.now());
     let lease: RenewedLease | undefined;
     try {
-      const call = { signal, deadline };
+      const call = { signal, endsAt };
       const { id: leaseId } = await client.grantLease(ttlMs, call);
       lease = keepLease(client, leaseId);
       const key = `${name}/${leaseId}`;

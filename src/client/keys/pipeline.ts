@@ -70,7 +70,7 @@ export class Pipeline {
   run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
     const job = new PipelinedJob(operation, this.#writes, this.#calls.timeoutMs);
     if (job.options.signal?.aborted) job.fail(interruptedError());
-    else if (job.isOverdue(Date.now(), 0)) job.fail(expiredDeadlineError());
+    else if (job.isOverdue(performance.now(), 0)) job.fail(expiredDeadlineError());
     else if (job.bytes > limits.operationBytesMax) job.fail(tooLargeError(job));
     else this.#add(job);
     return job.result;
@@ -129,7 +129,7 @@ export class Pipeline {
     // The stream goes to the leader, whereas a unary read is routed to a follower.
     if (lone?.isRead) return true;
     if (this.#stream !== undefined) return false;
-    if (Date.now() < this.#unsupportedUntil) return true;
+    if (performance.now() < this.#unsupportedUntil) return true;
     if (lone === undefined || this.#serving !== undefined) return false;
     // A trace reports each call. A cluster without an ID may have mökv members, which cannot retry a lost write.
     return !this.#streak.isLong || this.#calls.isTraced || this.#calls.clusterId === undefined;
@@ -153,11 +153,7 @@ export class Pipeline {
         continue;
       }
       const { patienceMs, signal } = job.options;
-      const result = this.runUnary(
-        job.operation,
-        { deadline: job.begin(), patienceMs, signal },
-        job,
-      );
+      const result = this.runUnary(job.operation, { endsAt: job.begin(), patienceMs, signal }, job);
       result.then(done, done);
       job.delegateTo(result);
     }
@@ -168,7 +164,7 @@ export class Pipeline {
     if (this.#serving !== undefined) return;
     this.#serving = new AbortController();
     const { signal } = this.#serving;
-    const call = { deadline: Number.POSITIVE_INFINITY, signal };
+    const call = { endsAt: Number.POSITIVE_INFINITY, signal };
     try {
       while (this.#jobs.size > 0) {
         await this.#calls.run(
@@ -221,18 +217,18 @@ export class Pipeline {
       }
       return;
     }
-    this.#unsupportedUntil = Date.now() + limits.unsupportedMs;
+    this.#unsupportedUntil = performance.now() + limits.unsupportedMs;
   }
 
   #startSweeping(): void {
-    this.#sweptAt = Date.now();
+    this.#sweptAt = performance.now();
     this.#silentMs = 0;
     this.#sweeper = setInterval(() => this.#sweep(), limits.sweepMs);
   }
 
   /** Fails overdue jobs. All jobs share one timer, because a timer per job would cost more than the job itself. */
   #sweep(): void {
-    const now = Date.now();
+    const now = performance.now();
     const passedMs = now - this.#sweptAt;
     this.#sweptAt = now;
     const wasBusy = this.#isBusy;

@@ -32,10 +32,10 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   queued: QueuedJob['queued'];
   order = 0;
   readonly #writes: Writes;
-  /** The caller's deadline, in Unix milliseconds. If unset, the job times out `timeoutMs` after it is first sent. */
+  /** The caller's deadline. If unset, the job times out `timeoutMs` after it is first sent. */
   readonly #deadline: number | undefined;
   readonly #timeoutMs: number;
-  readonly #createdAt = Date.now();
+  readonly #createdAt = performance.now();
   #sentAt: number | undefined;
   readonly #resolve: (result: mokv.v1.IOperationResult | Promise<mokv.v1.IOperationResult>) => void;
   readonly #reject: (error: unknown) => void;
@@ -71,10 +71,10 @@ export class PipelinedJob implements SentWrite, QueuedJob {
 
   /**
    * Marks the operation as sent.
-   * @returns its deadline, in Unix milliseconds.
+   * @returns its deadline, as a `performance.now()` time.
    */
   begin(): number {
-    this.#sentAt ??= Date.now();
+    this.#sentAt ??= performance.now();
     return this.#deadline ?? this.#sentAt + this.#timeoutMs;
   }
 

@@ -113,7 +113,7 @@ async function* readFromServer(
   const { timeoutMs } = options;
   const call = {
     ...options,
-    timeoutMs: timeoutMs && timeoutMs - (Date.now() - position.startedMs),
+    timeoutMs: timeoutMs && timeoutMs - (performance.now() - position.startedMs),
   };
   const open = (request: mokv.v1.IRangeRequest) =>
     calls.stream(keysService.range, request, kind, call);
@@ -122,9 +122,9 @@ async function* readFromServer(
     position.hasResponse = true;
     position.revision ??= message.revision;
     const entries = toRangeEntries(message, options.reverse ?? false);
-    const pausedAtMs = Date.now();
+    const pausedAtMs = performance.now();
     yield entries.filter((entry) => position.taken < limit && position.advance(entry));
-    position.startedMs += Date.now() - pausedAtMs;
+    position.startedMs += performance.now() - pausedAtMs;
     if (message.last || position.taken === limit) return true;
   }
   return false;
@@ -134,7 +134,7 @@ async function* readFromServer(
 class RangePosition {
   taken = 0;
   /** When the read started, moved forward by the time that its consumer has taken. All attempts share one timeout. */
-  startedMs = Date.now();
+  startedMs = performance.now();
   /** Whether the latest request has received a response. */
   hasResponse = false;
   revision: number | undefined;

@@ -109,7 +109,7 @@ export class Writes {
    */
   nextId(write: SentWrite): api.IRequestId | undefined {
     write.id ??= write.chosenId ?? this.#ids.open();
-    const acceptsIds = this.#withoutIdUntil === 0 || Date.now() >= this.#withoutIdUntil;
+    const acceptsIds = this.#withoutIdUntil === 0 || performance.now() >= this.#withoutIdUntil;
     write.hasId = write.chosenId !== undefined || write.needsId || acceptsIds;
     return write.hasId ? this.#ids.toMessage(write.id) : undefined;
   }
@@ -140,7 +140,7 @@ export class Writes {
    * temporary: a leader assumes that members it has not reached yet run Go mökv, which does not support IDs.
    */
   #mayDropId({ unknown }: SentWrite): boolean {
-    const now = Date.now();
+    const now = performance.now();
     this.#rejectedSince ??= now;
     const mayBeTransient =
       this.#wereIdsAccepted && now - this.#rejectedSince < limits.rejectionGraceMs;

@@ -99,11 +99,11 @@ export class ClusterSuccession {
     return id === former && !isConfirmed && (!clusterId || onRecovered !== undefined);
   }
 
-  async #hasLeader(id: string, { deadline, signal }: CallLimits): Promise<boolean> {
-    const now = Date.now();
-    const call = { deadline: now + Math.min(limits.probeMs, (deadline - now) / 2), signal };
+  async #hasLeader(id: string, { endsAt, signal }: CallLimits): Promise<boolean> {
+    const now = performance.now();
+    const call = { endsAt: now + Math.min(limits.probeMs, (endsAt - now) / 2), signal };
     // The search confirms the pin itself if it finds a leader.
-    const search = this.#remembered?.search({ deadline, signal });
+    const search = this.#remembered?.search({ endsAt, signal });
     const answers = await Promise.allSettled(
       this.#endpoints.map(async (endpoint) => {
         const connection = await this.#connections.open(endpoint, call);

@@ -22,7 +22,7 @@ export interface FailoverState {
   readonly call: CallLimits;
   readonly options: CallOptions;
   route: Route;
-  /** When the call started, in Unix milliseconds. */
+  /** The `performance.now()` time at which the call started. */
   readonly startedMs: number;
   sinceMs: number;
   /** Whether an earlier attempt got no response in its share of the call's time. */
@@ -40,7 +40,7 @@ export interface FailedAttempt {
  * idle timeout could have.
  */
 export function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
-  const isEarly = call.deadline + failoverLimits.passMs < startedMs + (options.patienceMs ?? 0);
+  const isEarly = call.endsAt + failoverLimits.passMs < startedMs + (options.patienceMs ?? 0);
   return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);
 }
 
@@ -53,7 +53,7 @@ export function isLessInformative(
   if (code !== 'UNAVAILABLE' && !isSilent) return false;
   if (route.summary().code === 'NO_LEADER') return true;
   // The timeout is the cause only if waiting for responses, rather than failing and retrying, used up the time.
-  if (isSilent && (hasTimedOut || ms > (Date.now() - startedMs) / 2)) return false;
+  if (isSilent && (hasTimedOut || ms > (performance.now() - startedMs) / 2)) return false;
   return route.isRetrying && ms <= failoverLimits.attemptMs;
 }
 
@@ -66,8 +66,8 @@ export function isLessInformative(
 export function isFinalLimit(
   { code }: MokvError,
   { repeat, isWatch }: CallKind,
-  { deadline }: CallLimits,
+  { endsAt }: CallLimits,
 ): boolean {
   if (code !== 'RESOURCE_EXHAUSTED' || isWatch) return false;
-  return repeat !== 'always' || deadline === Number.POSITIVE_INFINITY;
+  return repeat !== 'always' || endsAt === Number.POSITIVE_INFINITY;
 }

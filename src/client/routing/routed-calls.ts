@@ -116,7 +116,7 @@ export class RoutedCalls {
       options.onState?.(state);
     });
     this.#connections = new ConnectionPool(security, options.clusterId, clientHeaders(options));
-    this.#table = new ServerTable(endpoints, Date.now);
+    this.#table = new ServerTable(endpoints, () => performance.now());
     // Without TLS, nothing would prove that a remembered address still belongs to the cluster.
     const remembered =
       options.membersFile === undefined || security === 'insecure'
@@ -234,9 +234,9 @@ export class RoutedCalls {
    */
   resolveLimits(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
     const { patienceMs = defaultMs, signal } = options;
-    const deadline = deadlineOf(options) ?? Date.now() + patienceMs;
-    if (deadline <= Date.now()) throw expiredDeadlineError();
-    return { deadline, signal };
+    const endsAt = deadlineOf(options) ?? performance.now() + patienceMs;
+    if (endsAt <= performance.now()) throw expiredDeadlineError();
+    return { endsAt, signal };
   }
 
   /** The default call timeout. */
@@ -256,7 +256,7 @@ export class RoutedCalls {
   async #tryEach<Result>(routed: RoutedCall<Result>, options: CallOptions): Promise<Result> {
     const { kind } = routed;
     const call = this.resolveLimits(options);
-    const startedMs = Date.now();
+    const startedMs = performance.now();
     const failover: FailoverState = {
       kind,
       call,
@@ -308,8 +308,8 @@ export class RoutedCalls {
     if (kind.isWatch) throw route.summary();
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (
-      Date.now() + pauseMs + failoverLimits.passMs >
-      Math.min(call.deadline, sinceMs + patienceMs)
+      performance.now() + pauseMs + failoverLimits.passMs >
+      Math.min(call.endsAt, sinceMs + patienceMs)
     ) {
       throw timeoutError(failover);
     }
@@ -332,7 +332,7 @@ export class RoutedCalls {
     // idle timeout.
     if (ms > failoverLimits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
       failover.route = this.#route(kind);
-      failover.sinceMs = Date.now();
+      failover.sinceMs = performance.now();
     }
     const step = failover.route.next(attemptTimeout ?? failure);
     this.lastFailure = failover.route.summary();
@@ -349,19 +349,15 @@ export class RoutedCalls {
     const { address } = control;
     try {
       this.#stalls.begin(control);
-      const { deadline, signal } = call;
+      const { endsAt, signal } = call;
       const endpoint = this.#endpointOf(address);
-      const connection = await this.#connections.open(
-        endpoint,
-        { deadline, signal, control },
-        wait,
-      );
+      const connection = await this.#connections.open(endpoint, { endsAt, signal, control }, wait);
       control.session = connection.session;
       control.mayHaveEffect = true;
       this.#table.wasReached = true;
       this.#discovery.remembered?.learnFrom(connection);
       const result = await attempt(connection, {
-        deadline: this.#attemptDeadline(deadline, kind),
+        endsAt: this.#attemptDeadline(endsAt, kind),
         signal,
         control,
       });
@@ -406,7 +402,8 @@ export class RoutedCalls {
   }
 
   #shouldGiveUp(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
-    const isLate = this.#closing.signal.aborted || Date.now() >= call.deadline;
+    // The call's timer may fire up to a millisecond early.
+    const isLate = this.#closing.signal.aborted || performance.now() + 1 >= call.endsAt;
     return isLate || isFinalLimit(failure, kind, call);
   }
 
@@ -415,10 +412,10 @@ export class RoutedCalls {
    * if this server is reachable but stuck. A call to the leader gets all of it, because a retry would only queue behind
    * the first attempt.
    */
-  #attemptDeadline(deadline: number, { repeat, prefers }: CallKind): number {
-    if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return deadline;
-    const now = Date.now();
-    return Math.min(now + Math.max((deadline - now) / 2, failoverLimits.attemptMs), deadline);
+  #attemptDeadline(endsAt: number, { repeat, prefers }: CallKind): number {
+    if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return endsAt;
+    const now = performance.now();
+    return Math.min(now + Math.max((endsAt - now) / 2, failoverLimits.attemptMs), endsAt);
   }
 
   /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */

@@ -67,7 +67,7 @@ export class ServerDiscovery {
    * if it does not respond.
    */
   async probe(address: string, signal: AbortSignal): Promise<readonly ListedServer[] | undefined> {
-    const servers = await this.#query(address, { deadline: Number.POSITIVE_INFINITY, signal });
+    const servers = await this.#query(address, { endsAt: Number.POSITIVE_INFINITY, signal });
     if (servers?.length) this.#table.list(servers);
     return servers;
   }
@@ -86,7 +86,9 @@ export class ServerDiscovery {
     let hasLeader = false;
     let hasNew = false;
     const query = async (address: string): Promise<void> => {
-      const servers = await this.#query(address, { deadline: Date.now() + limits.queryTimeoutMs });
+      const servers = await this.#query(address, {
+        endsAt: performance.now() + limits.queryTimeoutMs,
+      });
       hasResponse ||= servers !== undefined;
       if (this.#isClosed || isFromLeader || !servers?.length) return;
       isFromLeader = servers.some((one) => one.isLeader && one.address === address);

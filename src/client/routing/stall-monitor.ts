@@ -37,10 +37,10 @@ export class MonitoredAttempt implements AttemptControl {
   sentBytes = 0;
   abandon: AttemptControl['abandon'] = undefined;
 
-  constructor(address: string, kind: CallKind, { deadline }: CallLimits) {
+  constructor(address: string, kind: CallKind, { endsAt }: CallLimits) {
     this.address = address;
     this.kind = kind;
-    this.hasDeadline = deadline !== Number.POSITIVE_INFINITY;
+    this.hasDeadline = endsAt !== Number.POSITIVE_INFINITY;
   }
 }
 

@@ -18,6 +18,7 @@ import {
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 
@@ -50,7 +51,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const trusted = await readTrusted(caFile);
   const key = await readSecretFile(keyFile, limits.keyBytesMax);
   const pair = parseKeyPair(certificates, { name: keyFile, content: key });
-  const credentials = { ...protocol, ...tlsPemsOf(pair), ca: buildCaBundle(trusted, Date.now()) };
+  const credentials = { ...protocol, ...tlsPemsOf(pair), ca: buildCaBundle(trusted, unixTimeMs()) };
   buildSecureContext(credentials, certFile);
   const [{ certificate }, ...others] = pair.chain;
   const intermediates = others.map((one) => one.certificate);

@@ -1,3 +1,4 @@
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Journal } from './journal.ts';
@@ -79,7 +80,7 @@ export class Alarms {
       this.#raised = this.#raised.map((one) => (one === known ? { ...known, ...alarm } : one));
       return;
     }
-    const raised: RaisedAlarm = { ...alarm, severity: severities[kind], sinceMs: Date.now() };
+    const raised: RaisedAlarm = { ...alarm, severity: severities[kind], sinceMs: unixTimeMs() };
     this.#raised = [...this.#raised, raised];
     const level = raised.severity === 'critical' ? 'error' : 'warn';
     this.#log[level]({ alarm: kind, subject, reason: message, remedy }, 'alarm raised');

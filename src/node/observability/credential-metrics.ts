@@ -1,4 +1,5 @@
 import { findDueCredentials, isShortLived } from '../../shared/cluster/credential-expiry.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { Subjects } from '../kv/subjects.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 
@@ -9,7 +10,7 @@ export function credentialMetrics(
 ): MetricFamily[] {
   const read = (): Sample[] => {
     const due = findDueCredentials(node.subjects.byName.values(), {
-      nowMs: Date.now(),
+      nowMs: unixTimeMs(),
       acceptsTokens: users.acceptsTokens,
     }).filter((one) => !isShortLived(one));
     return ['certificate', 'token'].flatMap((kind) =>

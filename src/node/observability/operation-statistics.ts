@@ -3,6 +3,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { LoopDelay } from './loop-delay.ts';
 import type { EndedCall } from './metrics.ts';
@@ -155,7 +156,7 @@ export class Statistics {
     const { rss, heapUsed } = process.memoryUsage();
     const bucket: StatisticsBucket = {
       ...this.#gauges(),
-      second: Math.floor(Date.now() / 1000) - 1,
+      second: Math.floor(unixTimeMs() / 1000) - 1,
       operations: [...this.#counters.values()].flatMap((counter) => counter.take()),
       keysWritten: this.#keysWritten,
       loopDelayUs: this.loopDelay.takeLongestUs(),

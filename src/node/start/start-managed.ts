@@ -1,3 +1,4 @@
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { managedFileIn } from '../config/managed-file.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -22,7 +23,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
   let checkedMs = 0;
   let running: Promise<void> | undefined;
   const check = (): Promise<void> => {
-    checkedMs = Date.now();
+    checkedMs = unixTimeMs();
     running = managed.check().finally(() => {
       running = undefined;
     });
@@ -36,7 +37,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
     const hasChanged =
       JSON.stringify(before) !== JSON.stringify(facts) || revocations !== trust.revocations;
     revocations = trust.revocations;
-    if (hasChanged || Math.abs(Date.now() - checkedMs) >= limits.checkMs) void check();
+    if (hasChanged || Math.abs(unixTimeMs() - checkedMs) >= limits.checkMs) void check();
   };
   managed.follow(() => facts);
   const watcher = watchFiles([managedFileIn(managed.directory)], () => void check());

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { noTrust, type Trust } from '../kv/trust.ts';
 import type { Backups } from '../maintenance/backup/backups.ts';
 import { dismissBackupsRpc } from '../maintenance/backup/coverage-recorder.ts';
@@ -268,7 +269,7 @@ function createInterceptors(
     node,
     startedMs: performance.now(),
     authentication:
-      config.security === undefined ? anonymousAuthentication : new Authentication(Date.now),
+      config.security === undefined ? anonymousAuthentication : new Authentication(unixTimeMs),
     audit,
     leaderCalls: options.forwarding,
     record: (call) => {

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../errors.ts';
 import { readSmallText } from '../files/small-file.ts';
 import { parseCertificates } from '../formats/pem.ts';
+import { unixTimeMs } from '../time/clocks.ts';
 import { buildCaBundle } from './ca-bundle.ts';
 
 const limits = { callMs: 5000 } as const;
@@ -80,7 +81,7 @@ async function call(
     const [content = '', token, namespace] = await Promise.all(
       ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(accountDirectory, file))),
     );
-    const ca = buildCaBundle(parseCertificates({ name: 'ca.crt', content }), Date.now());
+    const ca = buildCaBundle(parseCertificates({ name: 'ca.crt', content }), unixTimeMs());
     const group = apiVersion.includes('/') ? 'apis' : 'api';
     const path = `/${group}/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s/${encodeURIComponent(name)}${query}`;
     const headers = {

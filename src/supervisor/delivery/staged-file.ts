@@ -21,6 +21,7 @@ import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../shared/files/small-file.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const limits = {
@@ -176,7 +177,7 @@ async function removeAbandonedCopies(directory: string, outputName: string): Pro
     const path = join(directory, name);
     try {
       const found = await lstat(path);
-      if (Date.now() - found.mtimeMs < limits.abandonedMs) continue;
+      if (unixTimeMs() - found.mtimeMs < limits.abandonedMs) continue;
       if (match[1] === outputName) await unlink(path);
       else if (match[1] === undefined && found.isDirectory()) await removeWorkspace(path);
     } catch {

@@ -33,7 +33,7 @@ export async function readSource(
   mustBeWhole = false,
 ): Promise<Source> {
   const all = await readTree(context, tree, mustBeWhole);
-  const readAtMs = Date.now();
+  const readAtMs = performance.now();
   const items = await withoutLeased(context.reporter, [...all.values()]);
   return { ...tree, items, hasLeased: items.length < all.size, readAtMs };
 }

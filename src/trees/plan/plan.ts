@@ -109,7 +109,9 @@ function toOperation(change: PlannedChange): Operation {
   if (action === 'delete') return { type: 'delete', key };
   const { after: value, localExpiresAtMs } = change;
   const ttl =
-    localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - Date.now(), 1) };
+    localExpiresAtMs === undefined
+      ? {}
+      : { ttlMs: Math.max(Math.ceil(localExpiresAtMs - performance.now()), 1) };
   return { type: 'set', key, value, ...ttl };
 }
 

@@ -1,6 +1,7 @@
 import { clientReportMs } from '../../shared/cluster/client-load.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
 import { afterFailure, retryMs, type SourceContext, toFailure } from './source-context.ts';
 import { type NodeReports, sumReports } from './sum-reports.ts';
@@ -20,7 +21,7 @@ type Nodes = NonNullable<Subscriptions['clients']>;
 export class ClientStreams {
   readonly #context: SourceContext;
   readonly #nodes: Nodes;
-  readonly #startedAtMs = Date.now();
+  readonly #startedAtMs = unixTimeMs();
   readonly #reports = new Map<string, NodeReports>();
   readonly #failures = new Map<string, { readonly count: number; readonly reason: string }>();
 
@@ -35,7 +36,7 @@ export class ClientStreams {
       if (addr === undefined) throw new MokvError('UNAVAILABLE', `no known address for ${id}`);
       const call = { at: parseEndpoint(addr), signal };
       for await (const report of this.#context.client.cluster.clients(call)) {
-        const reports = [...(this.#reports.get(id) ?? []), { report, receivedAtMs: Date.now() }];
+        const reports = [...(this.#reports.get(id) ?? []), { report, receivedAtMs: unixTimeMs() }];
         this.#reports.set(id, reports.slice(-limits.reportsMax));
         this.#failures.delete(id);
         this.#publish();
@@ -65,7 +66,7 @@ export class ClientStreams {
 
   #publish(): void {
     const isSilent = (id: string): boolean =>
-      Date.now() - (this.#reports.get(id)?.at(-1)?.receivedAtMs ?? this.#startedAtMs) >
+      unixTimeMs() - (this.#reports.get(id)?.at(-1)?.receivedAtMs ?? this.#startedAtMs) >
       limits.silentMs;
     const missing = this.#nodes.flatMap(({ id }) => {
       const reason = this.#failures.get(id)?.reason ?? (isSilent(id) && 'no response');

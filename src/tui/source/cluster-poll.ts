@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/health/cluster-view.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { NodeResponses, TimedResponse } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';
 import { buildClusterState, type PollResults } from './cluster-state.ts';
@@ -48,9 +49,9 @@ export class ClusterPoll {
   async pollConnected(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const deadline = this.#deadline(limits.firstMs);
-      const value = await client.cluster.status({ deadline, signal });
-      this.#first = { value, atMs: Date.now() };
+      const endsAt = this.#deadline(limits.firstMs);
+      const value = await client.cluster.status({ endsAt, signal });
+      this.#first = { value, atMs: unixTimeMs() };
       this.#publishConnection(undefined, 0);
       this.#leader = await this.#forwardedLeader(signal);
       this.#publish();
@@ -66,9 +67,9 @@ export class ClusterPoll {
     const { role, leaderId = '' } = this.#first?.value ?? {};
     if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
     try {
-      const deadline = this.#deadline(limits.nodeMs);
-      const value = await this.#context.client.cluster.leaderStatus({ deadline, signal });
-      return { value, atMs: Date.now() };
+      const endsAt = this.#deadline(limits.nodeMs);
+      const value = await this.#context.client.cluster.leaderStatus({ endsAt, signal });
+      return { value, atMs: unixTimeMs() };
     } catch (error) {
       if (error instanceof MokvError) return undefined;
       throw error;
@@ -78,8 +79,8 @@ export class ClusterPoll {
   async pollPool(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const deadline = this.#deadline(limits.poolMs);
-      this.#pool = { value: await client.gossip.members({ deadline, signal }), atMs: Date.now() };
+      const endsAt = this.#deadline(limits.poolMs);
+      this.#pool = { value: await client.gossip.members({ endsAt, signal }), atMs: unixTimeMs() };
       this.#publish();
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
@@ -94,16 +95,16 @@ export class ClusterPoll {
     const { client, intervalMs } = this.#context;
     const before = this.#nodes.get(id);
     const startedMs = performance.now();
-    const deadline = this.#deadline(limits.nodeMs);
+    const endsAt = this.#deadline(limits.nodeMs);
     try {
-      const value = await client.cluster.statusAt(addr, { deadline, signal });
+      const value = await client.cluster.statusAt(addr, { endsAt, signal });
       if (signal.aborted) return 0;
       const isConnected = before?.attempt.type === 'answered';
       const rttMs = isConnected ? performance.now() - startedMs : undefined;
       this.#nodes.set(
         id,
         value.nodeId === id
-          ? { last: { value, atMs: Date.now() }, attempt: { type: 'answered', rttMs } }
+          ? { last: { value, atMs: unixTimeMs() }, attempt: { type: 'answered', rttMs } }
           : { last: before?.last, attempt: { type: 'failed' } },
       );
       this.#publish();
@@ -132,7 +133,9 @@ export class ClusterPoll {
    * network latency.
    */
   #deadline(ms: number): number {
-    return Date.now() + (this.#first === undefined ? ms : scaleTimeout(ms, this.#first.value));
+    return (
+      performance.now() + (this.#first === undefined ? ms : scaleTimeout(ms, this.#first.value))
+    );
   }
 
   async #onFailure(error: unknown, signal: AbortSignal): Promise<number> {
@@ -148,7 +151,7 @@ export class ClusterPoll {
   #publishConnection(failure: Failure | undefined, waitMs: number): void {
     const { updates } = this.#context;
     if (failure?.type === 'failed') {
-      const retryAtMs = Date.now() + waitMs;
+      const retryAtMs = unixTimeMs() + waitMs;
       const { message: reason, cause } = failure;
       updates.add({ type: 'disconnected', reason, cause, retryAtMs }, 'soon');
       this.#failures += 1;
@@ -171,7 +174,7 @@ export class ClusterPoll {
       events: events.latest?.value,
       load: load.latest?.value,
     };
-    const cluster = buildClusterState(results, Date.now());
+    const cluster = buildClusterState(results, unixTimeMs());
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([
       leaderId,

@@ -1,5 +1,6 @@
 import { mokv } from '../../api/gen/messages.js';
 import type { HostPort } from '../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { toEventRow } from '../lists/events.ts';
 import {
   type LoadBucket,
@@ -40,7 +41,7 @@ export class NodeStreams {
   /** @returns how many milliseconds to wait before the next attempt. */
   async followLoad(signal: AbortSignal): Promise<number> {
     const { client, updates } = this.#context;
-    const missing = Math.ceil(Date.now() / 1000) - this.#lastSecond;
+    const missing = Math.ceil(unixTimeMs() / 1000) - this.#lastSecond;
     const seconds = Math.min(Math.max(missing, 1), limits.historySeconds);
     try {
       const call = { at: this.#at, signal };

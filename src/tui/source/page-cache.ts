@@ -1,3 +1,4 @@
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { KeysPage, KeysQuery } from '../lists/keys.ts';
 import type { Freshness } from '../state/actions.ts';
 
@@ -26,7 +27,7 @@ export class PageCache {
     }
     this.#pages.delete(id);
     this.#pages.set(id, {
-      page: { ...page, wasCurrent, staleSinceMs: page.staleSinceMs ?? Date.now() },
+      page: { ...page, wasCurrent, staleSinceMs: page.staleSinceMs ?? unixTimeMs() },
       anchor,
     });
     const [oldest = ''] = this.#pages.keys();

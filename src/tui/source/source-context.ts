@@ -4,6 +4,7 @@ import type { GossipClient } from '../../client/administration/gossip-client.ts'
 import type { KvClient } from '../../client/kv-client.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { PageCache } from './page-cache.ts';
@@ -89,12 +90,12 @@ export async function waitForAclChange(
   onContact?: (failure: Failure | undefined, waitMs: number) => void,
 ): Promise<number> {
   const rulesByNode = new Map<string, string>();
-  const endMs = Date.now() + retryLimits.sameRulesMs;
-  while (!signal.aborted && Date.now() < endMs) {
+  const endMs = performance.now() + retryLimits.sameRulesMs;
+  while (!signal.aborted && performance.now() < endMs) {
     const waitMs = Math.max(intervalMs(), retryLimits.pollMsMin);
     try {
-      const deadline = Date.now() + retryLimits.maxMs;
-      const { nodeId, rules } = await client.access.whoAmI({ deadline, signal });
+      const endsAt = performance.now() + retryLimits.maxMs;
+      const { nodeId, rules } = await client.access.whoAmI({ endsAt, signal });
       const text = JSON.stringify(rules);
       if ((rulesByNode.get(nodeId) ?? text) !== text) break;
       rulesByNode.set(nodeId, text);
@@ -142,10 +143,10 @@ export function expiryOf({
 }: {
   readonly remainingMs?: number | undefined;
 }): number | undefined {
-  return remainingMs === undefined ? undefined : Date.now() + remainingMs;
+  return remainingMs === undefined ? undefined : unixTimeMs() + remainingMs;
 }
 
 /** Returns the local time at which a stale read's data was last up to date. */
 export function staleSinceOf({ ageMs = 0 }: { readonly ageMs: number | undefined }): number {
-  return Date.now() - ageMs;
+  return unixTimeMs() - ageMs;
 }

@@ -14,6 +14,7 @@ import {
   tlsOptions,
 } from '../../../client/connection/credentials.ts';
 import type { ResolvedConnection } from '../../../client/contexts/resolve-connection.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import '../../../grpc-js/index.ts';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -94,7 +95,7 @@ export class GrpcJsDriver implements Driver, Disposable {
     { path, requestSerialize, responseDeserialize }: Method<Request, unknown, never, unknown>,
     request: Request,
   ): Promise<unknown> {
-    const options = { deadline: Date.now() + this.#limit.timeoutMs };
+    const options = { deadline: unixTimeMs() + this.#limit.timeoutMs };
     return new Promise((resolve, reject) => {
       const call = this.#client.makeUnaryRequest(
         path,

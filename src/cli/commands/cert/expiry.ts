@@ -6,6 +6,7 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { expiresSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { flag, parseTtl } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { listFormats, printListing } from '../../framework/output/output.ts';
@@ -46,7 +47,7 @@ export const expiryCommand = defineCommand({
 /** Lists the nodes' certificates, earliest expiry first. Throws UNHEALTHY if one expires soon. */
 async function printExpiry(run: Run<typeof flags>): Promise<void> {
   const outcomes = await callEveryNode(run, ({ cluster }, call) => cluster.nodeInfo(0, call));
-  const now = Date.now();
+  const now = unixTimeMs();
   const certificates = successesOf(outcomes)
     .flatMap(({ id, answer }) => activeCertificates(answer).map((one) => ({ node: id, ...one })))
     .toSorted((a, b) => a.expiryMs - b.expiryMs);

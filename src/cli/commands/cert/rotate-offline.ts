@@ -104,7 +104,10 @@ async function readManagedRotation(run: RotateRun, directory: string) {
   const { endpoints } = await resolveConnection(run.environment, run.options);
   if (endpoints.source === 'default') return undefined;
   return withClient(await withDefaultIdentity(run, directory), ({ access }, call) =>
-    access.getRotation({ ...call, deadline: Math.min(call.deadline, Date.now() + limits.probeMs) }),
+    access.getRotation({
+      ...call,
+      endsAt: Math.min(call.endsAt, performance.now() + limits.probeMs),
+    }),
   );
 }
 

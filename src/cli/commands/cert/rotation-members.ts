@@ -40,10 +40,10 @@ export async function surveyMembers(
 ): Promise<Survey> {
   const { servers } = await cluster.status(call);
   // A member that hangs must leave time for the calls that follow.
-  const deadline = Math.ceil((Date.now() + call.deadline) / 2);
+  const endsAt = Math.ceil((performance.now() + call.endsAt) / 2);
   const targets = servers.map(({ id, addr }) => ({ id: id ?? '', at: parseEndpoint(addr ?? '') }));
   const outcomes = await callEach(targets, async ({ id, at }) => {
-    const status = await access.getRotation({ ...call, deadline, at });
+    const status = await access.getRotation({ ...call, endsAt, at });
     if (status.nodeId === id) return { id, at, status };
     throw new MokvError('UNAVAILABLE', `${status.nodeId} is at its address`);
   });

@@ -4,6 +4,7 @@ import { authorityPaths } from '../../../pki/ca-directory.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import { authorityId } from '../../../shared/cluster/rotation-steps.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 
@@ -38,7 +39,7 @@ export async function readCredentials(
     issuers: (await readCertificates(authorityPaths(directory).certificate)).map(idOf),
     newIssuer: rotation && idOf(new X509Certificate(rotation.certificate)),
     trustedMs: rotation?.trustedMs || Number.POSITIVE_INFINITY,
-    nowMs: Date.now(),
+    nowMs: unixTimeMs(),
   });
 }
 

@@ -18,6 +18,7 @@ import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import { readDocument } from '../../framework/arguments/read-input.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
@@ -115,7 +116,7 @@ function checkCredential(
     { ca, cert: Buffer.from(cert), key: Buffer.from(key) },
     names,
   );
-  return describeValidityError(certificate().toLegacyObject(), Date.now());
+  return describeValidityError(certificate().toLegacyObject(), unixTimeMs());
 }
 
 /**

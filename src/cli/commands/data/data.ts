@@ -10,6 +10,7 @@ import {
   textOf,
 } from '../../../shared/keys/byte-string.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { version } from '../../../shared/version.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import {
@@ -94,7 +95,7 @@ async function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<v
   const start = byteStringOfText(prefix);
   for (const [key, item] of store.view().entries(start)) {
     if (!key.startsWith(start)) break;
-    await output.add(await formatExportLine(toClientItem(key, item), skipped, Date.now()));
+    await output.add(await formatExportLine(toClientItem(key, item), skipped, unixTimeMs()));
   }
   await output.flush();
   skipped.end();
@@ -103,7 +104,7 @@ async function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<v
 async function saveData(run: LocalRun<typeof saveFlags>, file: string): Promise<void> {
   await saveParts(run, file, async (take) => {
     const { store, nodeId, last } = await loadData(run);
-    const source = { nodeId, version, term: last.term, timeMs: Date.now() };
+    const source = { nodeId, version, term: last.term, timeMs: unixTimeMs() };
     return take(snapshotParts(store.view(), source));
   });
 }

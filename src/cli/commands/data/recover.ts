@@ -7,6 +7,7 @@ import {
 } from '../../../node/start/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
 import { printNote, printResult, writeLines } from '../../framework/output/output.ts';
@@ -51,7 +52,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   requireConfirmable(run, 'creating a new cluster from this node');
   const { config } = await resolveLocation(run);
   const data = await loadData(run).then(toRecoverable);
-  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
+  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, unixTimeMs());
   const keys = plan.state.items.size;
   if (!run.options.quiet) await writeLines(run.stderr, describeConsequences(data, keys));
   await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`);

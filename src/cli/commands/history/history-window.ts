@@ -9,6 +9,7 @@ import type {
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 
 const limits = {
   /** Number of revisions read in the first step of the backward scan for `history --limit`. */
@@ -91,7 +92,7 @@ async function resolveStart(
   if (typeof since !== 'object') return { from: since ?? 1, timeMs: 0 };
   const before = await orFailure(client.revisionAt(range, since, call), ['NOT_FOUND', 'COMPACTED']);
   if (!(before instanceof MokvError)) return { from: before + 1, timeMs: 0 };
-  const timeMs = 'timeMs' in since ? since.timeMs : Date.now() - since.agoMs;
+  const timeMs = 'timeMs' in since ? since.timeMs : unixTimeMs() - since.agoMs;
   return { from: 1, timeMs: before.code === 'COMPACTED' ? timeMs : 0 };
 }
 

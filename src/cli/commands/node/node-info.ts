@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatBytes, formatDays } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { buildText } from '../../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
@@ -43,7 +44,7 @@ export const infoCommand = defineCommand({
 async function printNodeInfo(run: Run<typeof flags>, id?: string): Promise<void> {
   const { log = 0 } = run.options;
   const info = await callNode(run, id, ({ cluster }, call) => cluster.nodeInfo(log, call));
-  await printResult(run, { lines: infoLines(info, Date.now()), record: nodeInfoRecord(info) });
+  await printResult(run, { lines: infoLines(info, unixTimeMs()), record: nodeInfoRecord(info) });
 }
 
 type NodeInfo = mokv.v1.NodeInfoResponse;

@@ -139,8 +139,8 @@ async function drainNode(run: Run, id?: string): Promise<void> {
   await actOnNodes(run, id, async (client, call) => {
     await client.cluster.drain(true, call);
     // Check afterward, so that the last of several concurrent drains sees the others.
-    const deadline = Math.min(call.deadline, Date.now() + limits.voterCheckMs);
-    view = await fetchClusterView(client, { deadline, signal: call.signal }).catch(ignoreMokvError);
+    const endsAt = Math.min(call.endsAt, performance.now() + limits.voterCheckMs);
+    view = await fetchClusterView(client, { endsAt, signal: call.signal }).catch(ignoreMokvError);
     return { text: 'drained', record: { drained: true } };
   });
   if (view) await warnIfNoVoterIsLeft(run, view);

@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { tryParsePastTime, type UncertainTime } from '../../../shared/time/past-time.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
@@ -29,7 +30,7 @@ export function parsePeriodStart(text: string): RevisionOrTime {
 /** Parses the start of a period to Unix milliseconds, using the local clock. */
 export function parseSince(text: string): { readonly timeMs: number } {
   const time = parseExactTime(text, 'a time');
-  return 'agoMs' in time ? { timeMs: Date.now() - time.agoMs } : time;
+  return 'agoMs' in time ? { timeMs: unixTimeMs() - time.agoMs } : time;
 }
 
 function parseTime(text: string, what: string): UncertainTime {
@@ -37,11 +38,11 @@ function parseTime(text: string, what: string): UncertainTime {
   if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
   // Round up to the end of the second. `mokv history` prints timestamps without milliseconds, so a timestamp copied
   // from its output would otherwise fall just before the change that it refers to.
-  return { ...time, timeMs: Math.min(time.timeMs + 999, Date.now()) };
+  return { ...time, timeMs: Math.min(time.timeMs + 999, unixTimeMs()) };
 }
 
 function parseExactTime(text: string, what: string): UncertainTime {
-  const nowMs = Date.now();
+  const nowMs = unixTimeMs();
   const time = tryParsePastTime(text, nowMs);
   if (time === undefined)
     throw new InvalidArgumentError(`Expected ${what} such as ${timeExamples}.`);

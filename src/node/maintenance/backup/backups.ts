@@ -2,6 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { race } from '../../../shared/async/abort.ts';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { version } from '../../../shared/version.ts';
 import type { BackupSettings } from '../../config/node-config.ts';
 import type { Member } from '../../gossip/core/output.ts';
@@ -196,7 +197,7 @@ export class Backups {
 
   async #backUp(): Promise<void> {
     const { node, settings } = this.#options;
-    const timeMs = Date.now();
+    const timeMs = unixTimeMs();
     if (!(await this.#confirmTurn())) return;
     this.#isSaving = true;
     try {
@@ -285,7 +286,7 @@ export class Backups {
     this.#retryAtMs = performance.now() + retryMs(settings.everyMs);
     log.error({ reason }, 'backup failed');
     journal.record({ code: 'backup-failed', message: reason });
-    this.#change({ failure: { timeMs: Date.now(), reason, ofCommand } });
+    this.#change({ failure: { timeMs: unixTimeMs(), reason, ofCommand } });
   }
 
   #change(change: Partial<BackupRecord>): void {
@@ -332,7 +333,7 @@ export class Backups {
 
   #clock(): Clock {
     const { everyMs } = this.#options.settings;
-    return { everyMs, nowMs: Date.now(), monotonicMs: performance.now() };
+    return { everyMs, nowMs: unixTimeMs(), monotonicMs: performance.now() };
   }
 }
 

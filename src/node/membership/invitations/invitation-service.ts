@@ -14,6 +14,7 @@ import { isRotating } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { ClusterRotation, Invitation } from '../../kv/trust.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
@@ -77,7 +78,7 @@ export class InvitationService {
     const authority = await this.#requireAuthority();
     const addresses = this.#roster.addressesToDial(addrs, replaces);
     await this.#roster.rejectRunning(replaces);
-    const createdMs = Date.now();
+    const createdMs = unixTimeMs();
     const { certificate, key } = await issueInvitation(authority, createdMs, validityMs);
     const invitation: Invitation = {
       serial: certificate.serialNumber,
@@ -183,7 +184,7 @@ export class InvitationService {
     const roster = this.#roster;
     this.#requireLeader();
     const { replaces, usedBy } = requireUsable(await this.#writer.readState(), serial, request);
-    checkJoiner(request, this.#parts.node.clusterVersion, Date.now());
+    checkJoiner(request, this.#parts.node.clusterVersion, unixTimeMs());
     await roster.rejectRunning(usedBy || replaces);
     await this.#requireAuthority();
     const files = await this.#parts.readMemberFiles();

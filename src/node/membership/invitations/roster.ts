@@ -7,6 +7,7 @@ import {
   isWildcardAddress,
   parseEndpoint,
 } from '../../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import { type Server, serverOf } from '../../raft/membership/configuration.ts';
@@ -43,7 +44,7 @@ export class Roster {
   /** The names of the members, and of the nodes that have recently redeemed an invitation. */
   names(): string[] {
     const invited = [...this.#node.subjects.trust.invitations.values()]
-      .filter(({ usedBy, expiresMs }) => usedBy !== '' && expiresMs > Date.now())
+      .filter(({ usedBy, expiresMs }) => usedBy !== '' && expiresMs > unixTimeMs())
       .map(({ usedBy }) => usedBy);
     return [...new Set([...this.#rpcAddresses().keys(), ...invited])];
   }

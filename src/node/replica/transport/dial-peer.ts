@@ -12,6 +12,7 @@ import {
 } from '../../../shared/net/certificate-validity.ts';
 import { type HostPort, parseHostPort } from '../../../shared/net/host-port.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import { sendHandshake } from './plaintext-handshake.ts';
 import {
@@ -212,7 +213,7 @@ async function upgradeToTls(
     (error) => {
       const code = errnoCodeOf(error) ?? '';
       if (!isVerificationError(code)) throw error;
-      throw new MokvError('UNAUTHENTICATED', describeVerifyError(presented, code, Date.now()), {
+      throw new MokvError('UNAUTHENTICATED', describeVerifyError(presented, code, unixTimeMs()), {
         cause: error,
       });
     },

@@ -5,6 +5,7 @@ import { createServer, type SecureContextOptions, type Server, type TLSSocket } 
 import { messageOf } from '../../../shared/errors.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import { withoutResumption } from '../../runtime/tls-protocol.ts';
 import { configureSocket } from './dial-peer.ts';
@@ -223,7 +224,7 @@ function findRejectionReason(
     return describeVerifyError(
       certificate.toLegacyObject(),
       `${socket.authorizationError}`,
-      Date.now(),
+      unixTimeMs(),
     );
   }
   return security.rejectionReason(certificate) ?? security.revocationReason(socket);

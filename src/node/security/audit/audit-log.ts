@@ -1,4 +1,5 @@
 import type { AdminAction } from '../../../shared/events/cluster-event.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { LineWriter } from '../../observability/line-writer.ts';
 import type {
@@ -90,7 +91,7 @@ export class AuditLog implements AuditRecorder {
    * audit line.
    */
   #time(): string {
-    const nowMs = Date.now();
+    const nowMs = unixTimeMs();
     if (nowMs !== this.#timeMs) this.#timeText = new Date(nowMs).toISOString();
     this.#timeMs = nowMs;
     return this.#timeText;

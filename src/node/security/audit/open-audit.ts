@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { toFileError } from '../../../shared/files/file-error.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { version } from '../../../shared/version.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { Alarms } from '../../observability/alarms.ts';
@@ -39,7 +40,7 @@ export async function openAudit(
   await file.ensureOpen().catch((error: unknown) => rejectUnusableAuditFile(settings.file, error));
   const adminEvents = await AdminEvents.open(dataDir);
   shutdown.addWriter(() => adminEvents.close());
-  const journal = new Journal(Date.now, adminEvents.past);
+  const journal = new Journal(unixTimeMs, adminEvents.past);
   journal.follow((event) => adminEvents.append(event));
   const alarms = new Alarms(log, journal);
   const writer = new LineWriter({

@@ -78,7 +78,10 @@ async function catchUp(
   { node, shared }: KeyChangeParts,
   deadline: number,
 ): Promise<Trust | MokvError> {
-  const waitMs = Math.min(scaleTimeout(limits.leaderWaitMs, node), (deadline - Date.now()) / 3);
+  const waitMs = Math.min(
+    scaleTimeout(limits.leaderWaitMs, node),
+    (deadline - performance.now()) / 3,
+  );
   const untilMs = performance.now() + waitMs;
   for (;;) {
     const catchingUp = orFailure(shared.catchUp('gossipKeys'));

@@ -6,6 +6,7 @@ import { invariant } from '../../../shared/invariant.ts';
 import { buildCaBundle } from '../../../shared/net/ca-bundle.ts';
 import { expiresSoon, notAfterOf, validityOf } from '../../../shared/net/certificate-validity.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { checkPeerFiles, checkServerFiles, findTrustError } from '../../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../../config/node-config.ts';
 import type { TlsContent } from '../../config/read-tls-files.ts';
@@ -90,7 +91,7 @@ export class WatchedCertificate {
   #content: TlsContent | undefined;
   #loadError: string | undefined;
   /** When expiry was last logged. Starts at the current time, because startup has already logged any expiry warning. */
-  #remindedMs = Date.now();
+  #remindedMs = unixTimeMs();
 
   constructor(source: Source, options: CertificatesOptions) {
     const { log } = options;
@@ -161,7 +162,7 @@ export class WatchedCertificate {
     intermediates: readonly X509Certificate[] = [],
   ): void {
     const { authorities } = this.content;
-    this.#connections.add(socket, { certificate, intermediates }, authorities, Date.now());
+    this.#connections.add(socket, { certificate, intermediates }, authorities, unixTimeMs());
   }
 
   async #load(): Promise<void> {
@@ -202,7 +203,7 @@ export class WatchedCertificate {
   }
 
   #poll(): void {
-    const nowMs = Date.now();
+    const nowMs = unixTimeMs();
     const { authorities, trusted, credentials, firstExpiring, authority } = this.content;
     const ca = buildCaBundle(trusted, nowMs);
     if (!ca.equals(credentials.ca)) {
@@ -228,7 +229,7 @@ export class WatchedCertificate {
     const hasJustExpired = isExpired && this.#remindedMs <= notAfter.getTime();
     if (
       !hasJustExpired &&
-      nowMs - this.#remindedMs < (isExpired ? limits.expiredMs : limits.expiringMs)
+      Math.abs(nowMs - this.#remindedMs) < (isExpired ? limits.expiredMs : limits.expiringMs)
     )
       return;
     this.#remindedMs = nowMs;

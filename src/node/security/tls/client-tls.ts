@@ -6,6 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { parsePem } from '../../../shared/formats/pem.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { sentCertificates } from '../../../shared/net/peer-certificates.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { TlsContent } from '../../config/read-tls-files.ts';
 import { RejectedCredential } from '../../server/access/rejected-credential.ts';
 import type { TlsCredentials } from '../../server/access/tls-credentials.ts';
@@ -51,7 +52,7 @@ function intermediatesOf(
 ): readonly X509Certificate[] {
   if (!mayBePartial) return intermediates;
   const valid = [...authorities, ...intermediates].filter(
-    (one) => notAfterOf(one).getTime() > Date.now(),
+    (one) => notAfterOf(one).getTime() > unixTimeMs(),
   );
   const isComplete = issuerChain(certificate, valid).some((issuer) =>
     authorities.some((one) => isSameAuthority(one, issuer)),

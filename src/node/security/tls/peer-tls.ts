@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { nodeIdOfCertificate } from '../../../pki/certificate-names.ts';
 import { allowsPurpose, inspectCertificate } from '../../../pki/inspect-certificate.ts';
 import { messageOf } from '../../../shared/errors.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { TransportSecurity } from '../../replica/transport/transport-security.ts';
 import { retireConnection } from '../../runtime/retired-connection.ts';
 import { userOfCertificate } from '../../server/access/authentication.ts';
@@ -38,7 +39,7 @@ export function peerSecurity(
     rejectionReason: (certificate) => {
       if (nodeIdOfCertificate(certificate) !== undefined) return undefined;
       try {
-        const user = userOfCertificate(certificate.toLegacyObject(), Date.now());
+        const user = userOfCertificate(certificate.toLegacyObject(), unixTimeMs());
         if (authorization.policy.allowsCluster(user, 'peer')) return undefined;
         return `the certificate contains no node name, and user "${user}" lacks the peer permission`;
       } catch (error) {

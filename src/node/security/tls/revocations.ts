@@ -12,6 +12,7 @@ import { commonNameOf } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { readCaCertificates } from '../../config/read-tls-files.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Shutdown } from '../../runtime/shutdown.ts';
@@ -38,7 +39,7 @@ export async function watchRevocations(
   });
   const remind = (): void => {
     const { nextMs } = revocations;
-    if (nextMs === undefined || nextMs > Date.now()) return;
+    if (nextMs === undefined || nextMs > unixTimeMs()) return;
     const due = new Date(nextMs).toISOString();
     log.warn({ crlFile, due }, 'a newer revocation list is due; this one stays in force');
   };

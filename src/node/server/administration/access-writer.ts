@@ -2,6 +2,7 @@ import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import {
   encodedSubjectsBytes,
   type Subject,
@@ -55,7 +56,7 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
   async readState(): Promise<AccessState> {
     await this.#node.readBarrier();
     checkNotDiverged(this.#node);
-    return { subjects: this.#node.subjects, policy: this.users.policy, timeMs: Date.now() };
+    return { subjects: this.#node.subjects, policy: this.users.policy, timeMs: unixTimeMs() };
   }
 
   /** Commits a change for a caller, and waits until the other members enforce it. */

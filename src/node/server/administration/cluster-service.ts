@@ -6,6 +6,7 @@ import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { sum } from '../../../shared/sum.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { toCoverageMessage } from '../../kv/restored-coverage.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
@@ -209,7 +210,7 @@ function statusResponse(
     snapshotIndex: raft.snapshotIndex,
     nodeVersion: process.version,
     uptimeMs: Math.round(uptimeMs),
-    wallClockMs: Date.now(),
+    wallClockMs: unixTimeMs(),
     storeClockMs: node.timeMs,
     ...options.tls(),
     ...options.usage(),

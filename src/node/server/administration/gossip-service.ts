@@ -4,6 +4,7 @@ import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 
@@ -165,7 +166,7 @@ async function relay<Message extends mokv.v1.IQueryAnswer | mokv.v1.IPoolEvent>(
 
 function eventMessage(change: PoolChange): mokv.v1.IPoolEvent {
   const { type } = change;
-  const head = { timeMs: Date.now(), type };
+  const head = { timeMs: unixTimeMs(), type };
   return type === 'user'
     ? { ...head, name: change.name, payload: change.payload }
     : { ...head, member: memberMessage(change.member) };

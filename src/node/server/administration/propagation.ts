@@ -46,7 +46,7 @@ export async function waitUntilEnforced(
   const notifiedAtMs = performance.now() + limits.pollMs;
   const totalMs = scaleTimeout(limits.totalMs, node);
   const untilMs =
-    performance.now() + Math.min(deadline - Date.now() - limits.responseMarginMs, totalMs);
+    performance.now() + Math.min(deadline - performance.now() - limits.responseMarginMs, totalMs);
   const peerOf = ({ id }: Leader) => node.status().raft.peers.find((peer) => peer.id === id);
   const confirm = async (member: Leader): Promise<string[] | undefined> => {
     await pause(limits.pollMs);

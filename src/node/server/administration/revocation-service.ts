@@ -4,6 +4,7 @@ import { accessService } from '../../../api/services.ts';
 import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { invalid } from '../errors.ts';
@@ -129,7 +130,7 @@ function decideTarget(
 /** A lost laptop may hold more than certificates. */
 function remainingCredentials({ subjects }: LocalNode, user: string): string[] {
   const { tokens = [], passwordHash } = subjects.byName.get(user) ?? {};
-  const { length } = tokens.filter(({ expiresMs }) => expiresMs === 0 || expiresMs > Date.now());
+  const { length } = tokens.filter(({ expiresMs }) => expiresMs === 0 || expiresMs > unixTimeMs());
   return [
     ...(length > 0
       ? [

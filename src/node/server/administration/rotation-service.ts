@@ -6,6 +6,7 @@ import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { canceled, distributing, rotationSteps } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
@@ -83,7 +84,7 @@ function parseAuthority(pem: string): X509Certificate {
   const certificate = parseCertificate(pem);
   if (!certificate?.ca || !certificate.verify(certificate.publicKey))
     throw invalid('the new CA must be a self-signed CA certificate in PEM');
-  const problem = describeValidityError(certificate.toLegacyObject(), Date.now());
+  const problem = describeValidityError(certificate.toLegacyObject(), unixTimeMs());
   if (problem === undefined) return certificate;
   throw new MokvError('CONDITION_FAILED', `cannot use the new CA: ${problem}`, {
     hint: 'synchronize the clocks of the members, then run the command again',

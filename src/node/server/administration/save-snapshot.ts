@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import type { SnapshotOrigin } from '../../../api/snapshot-head.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { version } from '../../../shared/version.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
@@ -20,7 +21,7 @@ export async function saveSnapshot(
   await node.readBarrier();
   checkNotDiverged(node);
   const { term } = node.status().raft;
-  const source = { nodeId: node.id, version, term, timeMs: Date.now() };
+  const source = { nodeId: node.id, version, term, timeMs: unixTimeMs() };
   const slices = node.pacer.slices('bulk');
   const view = kept ? node.view() : { ...node.view(), retention: new Retention() };
   using data = new BackupData(node, view, stream.reader);

@@ -6,6 +6,7 @@ import { clusterVersionError, leaderChange } from '../../../shared/cluster/leade
 import { MokvError } from '../../../shared/errors.ts';
 import type { BackupSize, ItemTotals } from '../../../shared/keys/backup-size.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';
@@ -200,7 +201,7 @@ class Restore {
   #targetRevision(backup: BackupSummary): number | undefined {
     const { cluster, revision } = this.#node.view();
     if (backup.clusterId === cluster?.id && backup.revision <= revision) return undefined;
-    return unusedRevision(Math.max(backup.revision, revision), Date.now());
+    return unusedRevision(Math.max(backup.revision, revision), unixTimeMs());
   }
 
   /**
@@ -220,7 +221,7 @@ class Restore {
       revision,
       lastLeaseId,
       ...(this.#version >= clusterVersions.trust
-        ? keepCertificateRecords(subjects, revokeDroppedUsers(subjects, access, Date.now()))
+        ? keepCertificateRecords(subjects, revokeDroppedUsers(subjects, access, unixTimeMs()))
         : access),
     };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {

@@ -5,6 +5,7 @@ import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
 import type { Subject, Token } from '../../kv/subjects.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -238,7 +239,7 @@ class SubjectService {
     if (Buffer.byteLength(note) > limits.noteBytesMax)
       throw invalid(`the token note exceeds the limit of ${limits.noteBytesMax} bytes`);
     const { id, secret, hash } = newToken();
-    const createdMs = Date.now();
+    const createdMs = unixTimeMs();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
     call.auditDetail = { token: id };
     const { warnings } = await this.#writer.write(call, (state) => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { encodeSnapshotHead } from '../../../api/snapshot-head.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { version } from '../../../shared/version.ts';
 import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import { cloneView, type StoreView, treesOf } from '../../kv/store-state.ts';
@@ -31,7 +32,7 @@ export async function sendSnapshot(
     keys,
     term: node.term,
     nodeId: node.id,
-    timeMs: Date.now(),
+    timeMs: unixTimeMs(),
     version,
   };
   const slices = node.pacer.slices('bulk');

@@ -32,7 +32,9 @@ export function encodeCall(
     tokenNeedsSwitch: caller.auth.token?.needsSwitch || null,
     clusterId: clusterId ?? '',
     timeoutMs:
-      deadline === Number.POSITIVE_INFINITY ? 0 : Math.max(1, Math.ceil(deadline - Date.now())),
+      deadline === Number.POSITIVE_INFINITY
+        ? 0
+        : Math.max(1, Math.ceil(deadline - performance.now())),
   }).finish();
 }
 
@@ -55,7 +57,7 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
     request: bufferOf(call.request),
     caller: { user: call.user, peer: call.peer, program: call.program, auth },
     clusterId: call.clusterId || undefined,
-    deadline: call.timeoutMs === 0 ? Number.POSITIVE_INFINITY : Date.now() + call.timeoutMs,
+    deadline: call.timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + call.timeoutMs,
   };
 }
 

@@ -242,7 +242,7 @@ async function nodes(): Promise<{ readonly n1: TestNode; readonly n2: TestNode }
 function write(node: TestNode, timeoutMs = 10_000) {
   return callLeader(node.forwarding, kvService.set, request, {
     identity: caller,
-    deadline: Date.now() + timeoutMs,
+    deadline: performance.now() + timeoutMs,
   });
 }
 

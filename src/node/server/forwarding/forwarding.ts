@@ -151,7 +151,7 @@ export class Forwarding implements LeaderCalls {
     for (;;) {
       const ending = await this.#attempt(call);
       if (ending.type !== 'failure' || !isNotLeaderFailure(ending)) return ending;
-      if (Date.now() >= giveUpMs) return ending;
+      if (performance.now() >= giveUpMs) return ending;
       await this.#waitBeforeRetry();
       if (call.isCancelled() || this.#isClosed) return ending;
     }

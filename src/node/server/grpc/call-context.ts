@@ -225,7 +225,7 @@ export class CallContext {
     return this.#call.clusterId !== undefined;
   }
 
-  /** The call's deadline in Unix milliseconds; Infinity if there is none. */
+  /** The call's deadline as a `performance.now()` time; Infinity if there is none. */
   get deadline(): number {
     return this.#call.getDeadline();
   }
@@ -435,7 +435,7 @@ export class CallContext {
 
   #isPastDeadline(): boolean {
     const { deadline } = this;
-    return Number.isFinite(deadline) && deadline <= Date.now();
+    return Number.isFinite(deadline) && deadline <= performance.now();
   }
 }
 

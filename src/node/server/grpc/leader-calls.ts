@@ -23,15 +23,15 @@ export const leaderWait = {
   responseMarginMs: 100,
 } as const;
 
-/** Returns when a call starting now should stop waiting for a leader, in Unix milliseconds. */
+/** Returns when a call starting now should stop waiting for a leader, as a `performance.now()` time. */
 export function leaderWaitDeadline(
   { deadline, clientRetries }: Pick<ForwardedCall, 'deadline' | 'clientRetries'>,
   node: Pick<LocalNode, 'electionTimeoutMs'>,
 ): number {
-  if (clientRetries) return Date.now();
+  if (clientRetries) return performance.now();
   return Math.min(
     deadline - leaderWait.responseMarginMs,
-    Date.now() + scaleTimeout(leaderWait.totalMs, node),
+    performance.now() + scaleTimeout(leaderWait.totalMs, node),
   );
 }
 
@@ -47,7 +47,7 @@ export interface ForwardedCall {
   readonly method: string;
   readonly request: Buffer;
   readonly caller: AuditedCaller;
-  /** Unix milliseconds; Infinity if there is none. */
+  /** A `performance.now()` time; Infinity if there is none. */
   readonly deadline: number;
   /** Set if the client retries on its own, possibly on another node. The call then does not wait for a leader. */
   readonly clientRetries?: boolean | undefined;
@@ -89,7 +89,7 @@ export function isLeader({ id, leader }: Leadership): boolean {
 
 interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResend' | 'member'> {
   readonly identity: AuditedCaller;
-  /** Unix milliseconds. */
+  /** A `performance.now()` time. */
   readonly deadline?: number | undefined;
   readonly clientRetries?: boolean | undefined;
   /** Whether the original call was canceled. Checked before each attempt. */

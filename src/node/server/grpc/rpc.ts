@@ -144,9 +144,12 @@ async function retryAcrossElection(
     } catch (error) {
       if (!isNotLeaderError(error) || context.leaderCalls === undefined) throw error;
       deadlineMs ??= leaderWaitDeadline(context, node);
-      if (Date.now() >= deadlineMs) throw error;
+      if (performance.now() >= deadlineMs) throw error;
       await delay(leaderWait.pauseMs);
-      await poll(deadlineMs - Date.now(), () => node.leader ?? (context.cancelled || undefined));
+      await poll(
+        deadlineMs - performance.now(),
+        () => node.leader ?? (context.cancelled || undefined),
+      );
       if (node.leader === undefined || context.cancelled) throw error;
     }
   }

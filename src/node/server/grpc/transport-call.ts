@@ -138,7 +138,7 @@ export class TransportCall implements Transfer {
     return this.#isCancelled;
   }
 
-  /** The deadline in Unix milliseconds; Infinity if there is none. */
+  /** The deadline as a `performance.now()` time; Infinity if there is none. */
   getDeadline(): number {
     return this.#deadlineMs;
   }
@@ -171,7 +171,7 @@ export class TransportCall implements Transfer {
 
   /** Sets the call's deadline to `timeoutMs` from now. Must be called at most once. */
   expireIn(timeoutMs: number): void {
-    this.#deadlineMs = Date.now() + timeoutMs;
+    this.#deadlineMs = performance.now() + timeoutMs;
     if (timeoutMs > timerMsMax) return;
     this.#deadline = setTimeout(() => this.#expire(), timeoutMs);
   }

@@ -32,7 +32,7 @@ interface Dependencies {
 }
 
 interface Renewer extends Caller {
-  /** In Unix milliseconds. */
+  /** A `performance.now()` time. */
   readonly deadline: number;
   restartTimer(): void;
 }
@@ -84,7 +84,7 @@ export class StoreLeases {
       holder: holders.of(lease.id)?.peer,
       ttlMs: lease.ttlMs,
       remainingMs: this.remainingMs(lease),
-      timeoutMs: caller.deadline - Date.now(),
+      timeoutMs: caller.deadline - performance.now(),
     };
     const round = this.#rounds.join(renewal, node.pacer.now());
     if (round === undefined) return;

@@ -3,6 +3,7 @@ import { backoffMs } from '../../../shared/async/backoff.ts';
 import { divergedNodeError, overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import { retainedViewAt } from '../../kv/retention/retained-view.ts';
@@ -277,7 +278,7 @@ export class StoreReads {
     if (leader === undefined && lastBatchMs > 0) {
       // The last write's timestamp may come from another node's clock. To guard against clock skew, use this node's
       // uptime as the minimum age, since the node has not caught up since it started.
-      return Math.max(Date.now() - lastBatchMs, performance.now() - this.#startedAt);
+      return Math.max(unixTimeMs() - lastBatchMs, performance.now() - this.#startedAt);
     }
     throw new MokvError(
       'UNAVAILABLE',

@@ -11,6 +11,7 @@ import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { notAfterOf, notBeforeOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 
 const limits = {
   /** How long to keep trying, which covers an election or a member's restart. */
@@ -90,12 +91,12 @@ export class Redeemer {
     request: mokv.v1.IRedeemInvitationRequest,
   ): Promise<mokv.v1.RedeemInvitationResponse | MokvError> {
     const connection = connect(this.#token, address);
-    const call = { deadline: Date.now() + limits.callMs, signal: this.#signal };
+    const call = { endsAt: performance.now() + limits.callMs, signal: this.#signal };
     let isSent = false;
     try {
       await connection.ready(call);
       isSent = true;
-      return await connection.unary(redeemMethod, { ...request, timeMs: Date.now() }, call);
+      return await connection.unary(redeemMethod, { ...request, timeMs: unixTimeMs() }, call);
     } catch (error) {
       const failure = toCallError(error, toReadError);
       const { code } = failure;

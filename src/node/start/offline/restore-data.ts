@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { clusterVersions, newClusterId } from '../../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
+import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { raiseRevisions } from '../../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../../kv/snapshot/snapshot-reader.ts';
@@ -63,7 +64,7 @@ export async function planRestore(
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
     // Raise the revisions to avoid reusing any. The original cluster kept running after the backup, so its clients may
     // have seen revisions newer than the backup's.
-    state: { ...raiseRevisions(backup, Date.now()), cluster, subjects },
+    state: { ...raiseRevisions(backup, unixTimeMs()), cluster, subjects },
   };
 }
 

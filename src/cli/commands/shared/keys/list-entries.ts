@@ -77,8 +77,8 @@ export async function* listEntries(
 }
 
 /** Converts the command's deadline to a timeout, which excludes the time spent waiting for the output to be read. */
-function remainingMs({ deadline }: ListRequest): number | undefined {
-  return deadline && Math.max(deadline - Date.now(), 1);
+function remainingMs({ endsAt }: ListRequest): number | undefined {
+  return endsAt && Math.max(Math.ceil(endsAt - performance.now()), 1);
 }
 
 /**
@@ -87,13 +87,13 @@ function remainingMs({ deadline }: ListRequest): number | undefined {
  */
 async function checkAfter(
   client: KvClient,
-  { after = '', consistency, deadline, signal }: ListRequest,
+  { after = '', consistency, endsAt, signal }: ListRequest,
 ): Promise<void> {
   if (!mayBeInexact(after)) return;
   const prefix = after.slice(0, after.indexOf('\ufffd'));
   for await (const entry of client.rangeAll(
     { prefix },
-    { keysOnly: true, consistency, deadline, signal },
+    { keysOnly: true, consistency, endsAt, signal },
   )) {
     if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
     throw new MokvError(

@@ -1,6 +1,7 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { expiryFindings } from '../../../../client/health/findings/access.ts';
 import { ignoreMokvError } from '../../../../shared/errors.ts';
+import { unixTimeMs } from '../../../../shared/time/clocks.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { isJson, printNote } from '../../../framework/output/output.ts';
@@ -19,11 +20,11 @@ export function mayListUsers({ rules }: mokv.v1.WhoAmIResponse): boolean {
 export async function noteDueCredentials(run: Run): Promise<void> {
   if (run.options.quiet || isJson(run.options.output)) return;
   const findings = await withClient(run, async ({ access }, { signal }) => {
-    const call = { signal, deadline: Date.now() + limits.responseTimeoutMs };
+    const call = { signal, endsAt: performance.now() + limits.responseTimeoutMs };
     const caller = await access.whoAmI(call);
     if (!mayListUsers(caller)) return [];
     const { subjects } = await access.listSubjects(call);
-    return expiryFindings(subjects, { nowMs: Date.now(), acceptsTokens: caller.takesTokens });
+    return expiryFindings(subjects, { nowMs: unixTimeMs(), acceptsTokens: caller.takesTokens });
   }).catch(ignoreMokvError);
   for (const { what, evidence, fix } of findings ?? [])
     await printNote(run, `${what}: ${evidence}`, fix);

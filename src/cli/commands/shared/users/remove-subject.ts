@@ -2,6 +2,7 @@ import type { LeaseInfo } from '../../../../client/kv-api.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
 import { count, formatTtl } from '../../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../../shared/time/clocks.ts';
 import {
   type ConfirmOptions,
   confirm,
@@ -144,7 +145,7 @@ function printRevocationNote(run: Run, user: string, areRevoked: boolean): Promi
 
 function validCertificateLines({ name, file_rules, certificates }: SubjectRecord): string[] {
   const serials = certificates.flatMap(({ serial, expires_ms }) =>
-    expires_ms > Date.now() ? serial : [],
+    expires_ms > unixTimeMs() ? serial : [],
   );
   const permissions =
     file_rules.length > 0

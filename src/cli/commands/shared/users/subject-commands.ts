@@ -2,6 +2,7 @@ import type { SubjectChange } from '../../../../client/administration/access-cli
 import { MokvError } from '../../../../shared/errors.ts';
 import { count } from '../../../../shared/text/quantity.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
+import { unixTimeMs } from '../../../../shared/time/clocks.ts';
 import { confirmFlags } from '../../../framework/arguments/confirm.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../../framework/arguments/flags.ts';
@@ -175,7 +176,7 @@ async function listSubjects(run: Run, kind: Kind): Promise<void> {
 }
 
 function isValid({ expires_ms }: { readonly expires_ms: number | null }): boolean {
-  return expires_ms === null || expires_ms > Date.now();
+  return expires_ms === null || expires_ms > unixTimeMs();
 }
 
 function credentialsText({ certificates, tokens, password }: SubjectRecord): string {

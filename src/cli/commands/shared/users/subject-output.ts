@@ -2,6 +2,7 @@ import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import { formatTime } from '../../../../shared/text/quantity.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
+import { unixTimeMs } from '../../../../shared/time/clocks.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../../framework/command-context.ts';
 import { fieldLines, printWarning } from '../../../framework/output/output.ts';
@@ -101,7 +102,7 @@ export function subjectLines(kind: Kind, subject: SubjectRecord): string[] {
 
 export function expiryText(expiresMs: number | null): string {
   if (expiresMs === null) return 'never expires';
-  return `${expiresMs > Date.now() ? 'expires' : 'expired'} ${formatTime(expiresMs)}`;
+  return `${expiresMs > unixTimeMs() ? 'expires' : 'expired'} ${formatTime(expiresMs)}`;
 }
 
 export async function printWarnings(run: LocalRun, warnings: readonly string[]): Promise<void> {

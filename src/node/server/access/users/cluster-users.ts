@@ -1,5 +1,6 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
+import { unixTimeMs } from '../../../../shared/time/clocks.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { noTrust, type Trust } from '../../../kv/trust.ts';
 import type { AuditedCaller } from '../../audit.ts';
@@ -158,7 +159,7 @@ export class ClusterUsers {
   /** Returns why a credential is no longer valid, or undefined if it still is. */
   invalidReason({ user, id, hash, expiresMs }: Credential): string | undefined {
     if (!this.hasCredential(hash)) return this.#removalOf(user, id);
-    if (expiresMs === 0 || Date.now() < expiresMs) return undefined;
+    if (expiresMs === 0 || unixTimeMs() < expiresMs) return undefined;
     return `the token ${id} expired on ${new Date(expiresMs).toISOString()}`;
   }
 

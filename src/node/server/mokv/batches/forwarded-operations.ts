@@ -131,7 +131,9 @@ class ForwardingExecutor implements Executor {
         .map(({ operation }) => operation);
       const { results, isFinal } = await this.#round(operations);
       const count =
-        isFinal || Date.now() >= deadlineMs ? results.length : settledCount(operations, results);
+        isFinal || performance.now() >= deadlineMs
+          ? results.length
+          : settledCount(operations, results);
       for (const [index, { position, onResult, mayBeApplied }] of this.#queue
         .splice(0, count)
         .entries()) {

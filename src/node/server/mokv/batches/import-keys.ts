@@ -145,12 +145,15 @@ class KeyImport {
    */
   async #write(batch: readonly SetWrite[]): Promise<void> {
     const call = this.#call;
-    const deadlineMs = Math.min(call.deadline - leaderWait.responseMarginMs, Date.now() + waitMs);
+    const deadlineMs = Math.min(
+      call.deadline - leaderWait.responseMarginMs,
+      performance.now() + waitMs,
+    );
     for (let rest = batch; ; await delay(leaderWait.pauseMs)) {
       const failures = await (call.leaderCalls ? this.#writeAtLeader(rest) : this.#writeHere(rest));
       const first = failures.findIndex((failure) => failure !== undefined);
       if (first < 0) return;
-      const isInTime = !call.cancelled && Date.now() < deadlineMs;
+      const isInTime = !call.cancelled && performance.now() < deadlineMs;
       if (!this.#forwardsAfter(failures.slice(first)) || !isInTime) throw failures[first];
       rest = rest.slice(first);
     }
