@@ -22,6 +22,8 @@ export interface QueuedJob {
   order: number;
 }
 
+type Sending = 'in order' | 'separately';
+
 /** The queue of jobs for one key. */
 interface Lane<Job> {
   readonly key: string;
@@ -70,9 +72,10 @@ export class KeyQueue<Job extends QueuedJob> {
 
   /**
    * Dequeues up to `jobsMax` jobs, stopping once their total size reaches `bytesMax`. The jobs count as in flight until
-   * `done` is called.
+   * `done` is called. `separately` is for jobs that travel as calls of their own and can overtake each other: of one
+   * key's jobs, it takes several only if they are reads.
    */
-  take(jobsMax: number, bytesMax: number): Job[] {
+  take(jobsMax: number, bytesMax: number, sent: Sending = 'in order'): Job[] {
     const taken: Job[] = [];
     let bytes = 0;
     const hasCapacity = (): boolean => taken.length < jobsMax && bytes < bytesMax;
@@ -81,7 +84,7 @@ export class KeyQueue<Job extends QueuedJob> {
       if (lane === undefined) break;
       if (lane.waiting === 0) this.#emptyLanes -= 1;
       while (lane.waiting > 0 && hasCapacity()) {
-        const job = dispatchNext(lane, taken.at(-1));
+        const job = dispatchNext(lane, taken.at(-1), sent);
         if (job === undefined) break;
         bytes += job.bytes;
         taken.push(job);
@@ -186,11 +189,13 @@ export class KeyQueue<Job extends QueuedJob> {
 function dispatchNext<Job extends QueuedJob>(
   lane: Lane<Job>,
   last: Job | undefined,
+  sent: Sending,
 ): Job | undefined {
   let job = lane.jobs.shift();
   while (job !== undefined && job.queued === undefined) job = lane.jobs.shift();
   if (job === undefined) return undefined;
-  if (lane.busy > 0 && last?.isRead && !job.isRead) {
+  const mayFollow = last?.isRead ? job.isRead : sent === 'in order';
+  if (lane.busy > 0 && !mayFollow) {
     lane.jobs.unshift(job);
     return undefined;
   }

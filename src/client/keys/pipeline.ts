@@ -137,7 +137,7 @@ export class Pipeline {
 
   #runAllUnary(): void {
     const capacity = limits.unaryMax - this.#unaryInFlight;
-    for (const job of this.#queue.take(capacity, Number.POSITIVE_INFINITY)) {
+    for (const job of this.#queue.take(capacity, Number.POSITIVE_INFINITY, 'separately')) {
       this.#unaryInFlight += 1;
       const done = (outcome?: unknown): void => {
         const isResponse = !(outcome instanceof MokvError) || isDefinitiveFailure(outcome.code);
