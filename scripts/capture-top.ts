@@ -3,8 +3,8 @@
 //   node scripts/build.ts && node scripts/capture-top.ts
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { lock } from '../src/client/keys/lock.ts';
 import type { KvClient } from '../src/client/kv-client.ts';
+import { lock } from '../src/client/locks/lock.ts';
 import { RealDashboard, startRealCluster } from '../test/support/tui/real-dashboard.ts';
 import { renderSvg } from './screen-svg.ts';
 

@@ -19,10 +19,8 @@ export {
   type TokenOptions,
 } from './connect.ts';
 export type { MemberRecord, ReportedMember } from './health/members.ts';
-export { campaign, type ElectedLeader, type Leadership, observe } from './keys/election.ts';
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';
 export type { KvView, UpdateOptions, ViewOptions } from './keys/kv-view.ts';
-export { type HeldLock, lock, type PlaceOptions } from './keys/lock.ts';
 export type {
   ForgetResult,
   RetentionClient,
@@ -31,5 +29,7 @@ export type {
 } from './keys/retention-client.ts';
 export type * from './kv-api.ts';
 export type { ClientOptions, KvClient } from './kv-client.ts';
+export { campaign, type ElectedLeader, type Leadership, observe } from './locks/election.ts';
+export { type HeldLock, lock, type PlaceOptions } from './locks/lock.ts';
 export type { ClientState } from './routing/client-state.ts';
 export type { AttemptTrace } from './routing/routed-calls.ts';

@@ -18,7 +18,6 @@ import {
 } from './check-arguments.ts';
 import { clientCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
-import { keepLeaseAlive } from './keys/keep-lease-alive.ts';
 import { KeyClient } from './keys/key-client.ts';
 import {
   rangeField,
@@ -52,10 +51,14 @@ import type {
   WatchMessage,
   WatchOptions,
 } from './kv-api.ts';
+import { type Confirmation, confirm, keepLeaseAlive } from './locks/lease-keeper.ts';
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
+
+/** How many grants are remembered for `keepLeaseAlive`, which is normally called right after. */
+const grantsMax = 1000;
 
 export interface ClientOptions extends RoutingOptions {
   /** The client name used in request IDs. Must be unique to this client. Defaults to a random UUID. */
@@ -79,6 +82,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly #watches: Watches;
   /** Serializes retries of `KvView.update` per key. */
   readonly #updates = serialQueue();
+  readonly #grants = new Map<number, Confirmation>();
 
   constructor(
     endpoints: readonly HostPort[],
@@ -213,7 +217,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isMilliseconds);
-      const granted = await this.#writes.unary(keysService.grantLease, { ttlMs }, call);
+      const granted = await confirm(() =>
+        this.#writes.unary(keysService.grantLease, { ttlMs }, call),
+      );
+      const [oldest = 0] = this.#grants.set(granted.leaseId, granted).keys();
+      if (this.#grants.size > grantsMax) this.#grants.delete(oldest);
       return { id: granted.leaseId, ttlMs: granted.ttlMs, revision: granted.revision };
     });
   }
@@ -232,13 +240,15 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 
   /**
    * Keeps renewing a lease until the signal aborts, or forever if there is no signal. Rejects with NOT_FOUND if the
-   * lease expires or is revoked.
+   * lease expires or is revoked, and with the cause if it cannot be renewed before it may expire.
    */
   keepLeaseAlive(
     leaseId: number,
     signal: AbortSignal = new AbortController().signal,
   ): Promise<void> {
-    return keepLeaseAlive((options) => this.keepLease(leaseId, options), signal);
+    const grant = this.#grants.get(leaseId);
+    this.#grants.delete(leaseId);
+    return keepLeaseAlive((options) => this.keepLease(leaseId, options), signal, grant);
   }
 
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND if the lease no longer exists. */

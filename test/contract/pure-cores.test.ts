@@ -2,15 +2,19 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 
 // The linter bans impure imports, clocks and timers in the cores, but has no rule for async code or randomness.
-it.each(['raft/**/*', 'kv/**/*', 'gossip/core/**/*', 'server/http2/**/*', 'membership/planner'])(
-  'src/node/%s uses no async code or Math.random',
-  (core) => {
-    const sources = globSync(`src/node/${core}.ts`).filter(
-      (file) => !/(\.test|http2-socket)\.ts$/.test(file),
-    );
-    const impure = sources.filter((file) =>
-      /\b(async|await|Math\.random)\b/.test(readFileSync(file, 'utf8')),
-    );
-    expect({ hasSources: sources.length > 0, impure }).toEqual({ hasSources: true, impure: [] });
-  },
-);
+it.each([
+  'node/raft/**/*',
+  'node/kv/**/*',
+  'node/gossip/core/**/*',
+  'node/server/http2/**/*',
+  'node/membership/planner',
+  'client/locks/lease-state',
+])('src/%s uses no async code or Math.random', (core) => {
+  const sources = globSync(`src/${core}.ts`).filter(
+    (file) => !/(\.test|http2-socket)\.ts$/.test(file),
+  );
+  const impure = sources.filter((file) =>
+    /\b(async|await|Math\.random)\b/.test(readFileSync(file, 'utf8')),
+  );
+  expect({ hasSources: sources.length > 0, impure }).toEqual({ hasSources: true, impure: [] });
+});

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { ElectedLeader } from '../../client/keys/election.ts';
+import type { ElectedLeader } from '../../client/locks/election.ts';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
@@ -102,7 +102,7 @@ function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
 
 /** Waits to be elected, then holds leadership until a signal arrives or the program exits. */
 async function lead(run: Run<typeof flags>, name: string, candidate: Candidate): Promise<void> {
-  const { campaign } = await import('../../client/keys/election.ts');
+  const { campaign } = await import('../../client/locks/election.ts');
   const { words } = candidate;
   const value = Buffer.from(checkText('the value', candidate.value ?? hostname()));
   const exit = await withClient(run, async (client, call) => {
@@ -136,7 +136,7 @@ async function untilInterrupted({ signal }: Run, lost: AbortSignal): Promise<num
 
 /** Prints the current leader and every leader change. */
 async function observeLeaders(run: Run<typeof flags>, name: string): Promise<void> {
-  const { observe } = await import('../../client/keys/election.ts');
+  const { observe } = await import('../../client/locks/election.ts');
   let remaining = run.options.count ?? Number.POSITIVE_INFINITY;
   await withClient(run, async (client, call) => {
     await firstInQueue(client, name, call);

@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from 'commander';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import type { LockKey } from '../../client/keys/lock.ts';
 import type { Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import type { LockKey } from '../../client/locks/lock.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
@@ -90,7 +90,7 @@ async function acquire(
   call: CallLimits,
   name: string,
 ): Promise<LockKey> {
-  const { LockKey } = await import('../../client/keys/lock.ts');
+  const { LockKey } = await import('../../client/locks/lock.ts');
   const { options } = run;
   const mayWait = options.wait !== false && options.wait !== 0;
   let holder: Item | undefined = await firstInQueue(client, name, call);

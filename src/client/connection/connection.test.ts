@@ -140,7 +140,10 @@ describe('a call', () => {
       stream.on('error', () => undefined);
       stream.on('close', () => closed.resolve(stream.rstCode));
     };
-    await expect(list(performance.now() + 200)).rejects.toMatchObject({ code: 4, source: 'caller' });
+    await expect(list(performance.now() + 200)).rejects.toMatchObject({
+      code: 4,
+      source: 'caller',
+    });
     expect(await closed.promise).toBe(8); // CANCEL
     expect(connection.inFlight).toBe(0);
   });

@@ -5,8 +5,8 @@ import type { FakeServer } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { ContactListeners } from '../kv-api.ts';
-import { observe } from './election.ts';
-import { lock } from './lock.ts';
+import { observe } from '../locks/election.ts';
+import { lock } from '../locks/lock.ts';
 import { ReconnectScheduler } from './watch-reconnect.ts';
 
 const context = clusterForEachTest(3);

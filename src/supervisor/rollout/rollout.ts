@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { dirname } from 'node:path/posix';
-import { lock } from '../../client/keys/lock.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
+import { lock } from '../../client/locks/lock.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { hasCode, orFailure, unreachableCodes, wrapError } from '../../shared/failures.ts';

@@ -81,7 +81,9 @@ export async function changeKey(
     }
     return answers;
   };
-  const deadline = cluster.connected.includes(via) ? Number.POSITIVE_INFINITY : performance.now() + 30;
+  const deadline = cluster.connected.includes(via)
+    ? Number.POSITIVE_INFINITY
+    : performance.now() + 30;
   const call = { deadline, identity: { user: 'root', peer: '', auth: {} } };
   const { answers, shared } = await keyChanges({ ...reach(via), leaderCalls }).run({
     operation,

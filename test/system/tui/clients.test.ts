@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dashboardSchema } from '../../../src/cli/commands/top/top-schema.ts';
 import { schemaParts } from '../../../src/cli/framework/output/schema-parts.ts';
 import { connect } from '../../../src/client/connect.ts';
-import { lock } from '../../../src/client/keys/lock.ts';
+import { lock } from '../../../src/client/locks/lock.ts';
 import { LiveSource } from '../../../src/tui/source/live-source.ts';
 import { initialState } from '../../../src/tui/state/state.ts';
 import { createDashboardStore } from '../../../src/tui/state/store.ts';

@@ -58,7 +58,10 @@ it('asks a member that does not answer once, and does not take that for a confir
   const raft = leaderStatus('n1', ['n1', 'n2']);
   const node = { id: 'n1', electionTimeoutMs: 1000, status: () => ({ raft, appliedIndex: 9 }) };
   const execute = vi.fn(() => new Promise<never>(() => undefined));
-  const call = { identity: { user: 'root', peer: '', auth: {} }, deadline: performance.now() + 900 };
+  const call = {
+    identity: { user: 'root', peer: '', auth: {} },
+    deadline: performance.now() + 900,
+  };
   const change = { trust: tokens, policy: allowAll().policy, call };
   const warnings = await waitUntilEnforced(node as LocalNode, { execute }, change);
   expect([warnings, execute.mock.calls.length]).toEqual([[expect.stringMatching(late)], 1]);

@@ -1,9 +1,9 @@
 import { checkKey, validateOptions } from '../check-arguments.ts';
+import { followRange } from '../keys/follow-range.ts';
+import { stoppable } from '../keys/stoppable.ts';
 import type { Bytes, ContactListeners, Item, WatchMessage } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import { followRange } from './follow-range.ts';
 import { LockKey, type PlaceOptions } from './lock.ts';
-import { stoppable } from './stoppable.ts';
 
 export interface Leadership extends AsyncDisposable {
   /** Increases with each new leader, so that other systems can reject writes from a previous leader. */

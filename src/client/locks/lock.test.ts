@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
 import { campaign, observe } from './election.ts';
 import { lock } from './lock.ts';
@@ -92,6 +93,69 @@ describe('lock', () => {
     await using next = await second;
     expect(next.fencingToken).toBeGreaterThan(first.fencingToken);
   });
+});
+
+describe('a waiter in an outage', () => {
+  /** Queues a waiter behind a holder, and fails all calls until the waiter's lease is overdue. */
+  async function startOutage(timeoutMs?: number) {
+    const first = await lock(context.client(), 'l', { ttlMs: 60_000 });
+    const second = lock(context.client(), 'l', { ttlMs: 1000, timeoutMs });
+    await untilWatched();
+    const server = context.server(0);
+    server.behavior = (method) => (method === 'keepLease' ? 'hang' : 'respond');
+    server.calls.length = 0;
+    await expect
+      .poll(() => server.calls.filter((one) => one === 'keepLease').length)
+      .toBeGreaterThan(3);
+    return { first, second, server };
+  }
+
+  beforeEach(() => {
+    // Keeps the clients from finding the other server.
+    context.server(1).stop();
+  });
+
+  it('keeps its place, and takes the lock only after a renewal', async () => {
+    const { first, second, server } = await startOutage();
+    const acquired = vi.fn();
+    void second.then(acquired);
+    await first.release();
+    server.calls.length = 0;
+    await expect
+      .poll(() => server.calls.filter((one) => one === 'keepLease').length)
+      .toBeGreaterThan(1);
+    expect(acquired).not.toHaveBeenCalled();
+    server.behavior = () => 'respond';
+    await using held = await second;
+    expect([held.key, held.lost.aborted]).toEqual(['l/2', false]);
+  });
+
+  it('queues again if its lease is gone', async () => {
+    const { first, second, server } = await startOutage();
+    context.cluster.store.revokeLease(2);
+    await first.release();
+    server.behavior = () => 'respond';
+    await using held = await second;
+    expect(held.key).toBe('l/3');
+  });
+
+  it('stops at its timeout', async () => {
+    const { second } = await startOutage(3000);
+    await expect(second).rejects.toThrow('timed out waiting to acquire');
+  });
+
+  it('stops when it has lost its permission', async () => {
+    const { second, server } = await startOutage();
+    server.behavior = () => new MokvError('PERMISSION_DENIED', 'not any longer');
+    await expect(second).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+  });
+});
+
+it('keepLeaseAlive counts from the grant, whatever the timeout of the client', async () => {
+  const client = context.client([0], { timeoutMs: Number.POSITIVE_INFINITY });
+  const { id } = await client.grantLease(1000);
+  for (const server of context.cluster.servers) server.behavior = () => 'hang';
+  await expect(client.keepLeaseAlive(id)).rejects.toBeInstanceOf(MokvError);
 });
 
 describe('an election', () => {

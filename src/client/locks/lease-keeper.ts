@@ -1,0 +1,165 @@
+import { race } from '../../shared/async/abort.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
+import { type Instant, SteadyClock } from '../../shared/time/steady-clock.ts';
+import type { CallOptions } from '../kv-api.ts';
+import { canResume } from '../routing/call-errors.ts';
+import { LeaseState, type Role } from './lease-state.ts';
+
+/** Renews the lease and resolves with its TTL in milliseconds. */
+export type KeepLease = (call: CallOptions) => Promise<number>;
+
+/** A successful grant or renewal. */
+export interface Confirmation {
+  readonly ttlMs: number;
+  readonly sent: Instant;
+  readonly clock: SteadyClock;
+}
+
+/** Sends a grant or renewal, and notes when. */
+export async function confirm<Response extends { readonly ttlMs: number }>(
+  request: () => Promise<Response>,
+): Promise<Response & Confirmation> {
+  const clock = new SteadyClock();
+  const sent = clock.now();
+  return { ...(await request()), sent, clock };
+}
+
+/** Renews a lease until it is disposed or lost. `LeaseState` makes the decisions. */
+export class LeaseKeeper implements Disposable {
+  /** Whether the lease was found to be gone after contact was lost, so that it may simply have expired. */
+  isGoneAfterOutage = false;
+  readonly #keep: KeepLease;
+  readonly #clock: SteadyClock;
+  readonly #state: LeaseState;
+  readonly #loss = new AbortController();
+  readonly #stopping = new AbortController();
+  #timer: NodeJS.Timeout | undefined;
+  /** The first failure since the last renewal. Later ones had less time to find the cause. */
+  #failure: MokvError | undefined;
+  #renewal = Promise.withResolvers<void>();
+
+  constructor(keep: KeepLease, { ttlMs, sent, clock }: Confirmation, role: Role) {
+    this.#keep = keep;
+    this.#clock = clock;
+    this.#state = new LeaseState(ttlMs, sent, role);
+    this.#advance();
+  }
+
+  /** Aborts with the cause if the cluster rejects a renewal, or if a holder cannot renew in time. */
+  get lost(): AbortSignal {
+    return this.#loss.signal;
+  }
+
+  /** Aborts when renewing ends for any reason. */
+  get stopped(): AbortSignal {
+    return this.#stopping.signal;
+  }
+
+  get isInContact(): boolean {
+    return this.#state.isInContact(this.#clock.now());
+  }
+
+  /** Starts to rely on the lease. Returns false if that must wait for `regainContact`. */
+  tryHold(): boolean {
+    if (this.stopped.aborted || !this.#state.tryHold(this.#clock.now())) return false;
+    this.#advance();
+    return true;
+  }
+
+  /** Resolves once the lease's confirmation is fresh, renewing has ended, or the signal aborts. */
+  async regainContact(signal: AbortSignal): Promise<void> {
+    while (!(signal.aborted || this.stopped.aborted || this.isInContact))
+      await race(this.#renewal.promise, signal, this.stopped);
+  }
+
+  onOutOfContact(): void {
+    this.#state.onOutOfContact(this.#clock.now());
+  }
+
+  renewNow(): void {
+    this.#state.renewBy(this.#clock.now().steadyMs);
+    this.#advance();
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+    this.#stopping.abort();
+  }
+
+  #advance(): void {
+    clearTimeout(this.#timer);
+    while (!this.stopped.aborted) {
+      const now = this.#clock.now();
+      const step = this.#state.next(now);
+      if (step.type === 'lost') this.#lose(this.#failure ?? notRenewedError());
+      else if (step.type === 'renew') void this.#renew(now, step.timeoutMs);
+      else {
+        this.#timer = setTimeout(() => this.#advance(), step.ms);
+        return;
+      }
+    }
+  }
+
+  async #renew(sent: Instant, timeoutMs: number): Promise<void> {
+    try {
+      await this.#keep({ timeoutMs, signal: this.stopped });
+      this.#state.onRenewed(sent);
+      this.#failure = undefined;
+      this.#renewal.resolve();
+      this.#renewal = Promise.withResolvers();
+    } catch (error) {
+      if (this.stopped.aborted) return;
+      const now = this.#clock.now();
+      if (isOutage(error) || hasCode(error, 'RESOURCE_EXHAUSTED')) {
+        this.#failure ??= error;
+        this.#state.onRenewalFailed(now);
+      } else {
+        this.isGoneAfterOutage = hasCode(error, 'NOT_FOUND') && !this.#state.isInContact(now);
+        this.#lose(error);
+      }
+    }
+  }
+
+  #lose(reason: unknown): void {
+    this[Symbol.dispose]();
+    this.#loss.abort(reason);
+  }
+}
+
+/**
+ * Renews a lease until the signal aborts, then resolves. Rejects with NOT_FOUND if the lease expired or was revoked, or
+ * with the cause if it could not be renewed for a TTL. Without a recent `grant`, the TTL is unknown at first, so the
+ * client's timeout limits the first renewal.
+ */
+export async function keepLeaseAlive(
+  keep: KeepLease,
+  signal: AbortSignal,
+  grant?: Confirmation,
+): Promise<void> {
+  try {
+    signal.throwIfAborted();
+    // An older grant says little, because the lease may have been renewed by other means since.
+    const isRecent = grant && grant.clock.now().steadyMs - grant.sent.steadyMs < grant.ttlMs / 2;
+    const first = isRecent ? grant : await confirm(async () => ({ ttlMs: await keep({ signal }) }));
+    using keeper = new LeaseKeeper(keep, first, 'holder');
+    if (isRecent) keeper.renewNow();
+    await race(keeper.lost, signal);
+    keeper.lost.throwIfAborted();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
+/** Whether a call failed because it could not reach a working cluster. */
+export function isOutage(error: unknown): error is MokvError {
+  return (
+    canResume(error) || hasCode(error, 'DEADLINE_EXCEEDED') || hasCode(error, 'OUTCOME_UNKNOWN')
+  );
+}
+
+function notRenewedError(): MokvError {
+  return new MokvError('DEADLINE_EXCEEDED', 'the lease was not renewed within its TTL', {
+    hint: 'use a longer TTL if the cluster can be unreachable, or this process paused, for that long',
+  });
+}

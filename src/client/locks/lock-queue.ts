@@ -1,0 +1,188 @@
+import { LinkedAbortController } from '../../shared/async/abort.ts';
+import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
+import { within } from '../../shared/async/within.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import { singleKeyRange } from '../keys/key-range.ts';
+import { ContactNotifier } from '../keys/watch-reconnect.ts';
+import type { Bytes, ContactListeners, Item, RangeEntry } from '../kv-api.ts';
+import type { KvClient } from '../kv-client.ts';
+import { confirm, isOutage, LeaseKeeper } from './lease-keeper.ts';
+
+const limits = {
+  /** Timeout for revoking the lease on release. */
+  releaseMs: 2000,
+  retry: { initialMs: 100, maxMs: 1000 },
+} as const;
+
+export interface Contender {
+  readonly name: string;
+  readonly value: Bytes;
+  /** Called with each key that the contender has to wait for. */
+  readonly onBlocked?: (predecessor: Item) => void;
+}
+
+interface WaitOptions extends ContactListeners {
+  readonly ttlMs: number;
+  readonly endsAt: number | undefined;
+  /** Must abort at `endsAt`. */
+  readonly signal: AbortSignal;
+}
+
+/** A place in the queue: a key, and the lease that it is attached to. */
+export interface Place {
+  readonly key: string;
+  readonly leaseId: number;
+  readonly keeper: LeaseKeeper;
+}
+
+/**
+ * One contender's wait for a lock or election. The key with the lowest create revision wins, and each waiter watches
+ * only its predecessor, as in etcd's concurrency package. Once it has a lease, a waiter outlasts any outage.
+ */
+export class Waiter {
+  readonly #client: KvClient;
+  readonly #contender: Contender;
+  readonly #options: WaitOptions;
+  readonly #contact: ContactNotifier;
+  #keeper: LeaseKeeper | undefined;
+
+  constructor(client: KvClient, contender: Contender, options: WaitOptions) {
+    this.#client = client;
+    this.#contender = contender;
+    this.#options = options;
+    this.#contact = new ContactNotifier({
+      onInTouch: options.onInTouch,
+      onOutOfTouch: (reason) => {
+        this.#keeper?.onOutOfContact();
+        options.onOutOfTouch?.(reason);
+      },
+    });
+  }
+
+  /** Resolves once the contender is the holder. `revision` is its key's create revision. */
+  async acquire(): Promise<Place & { readonly revision: number }> {
+    const { signal } = this.#options;
+    let place = await this.#grant();
+    for (;;) {
+      const { keeper } = place;
+      using either = new LinkedAbortController(signal, keeper.lost);
+      try {
+        return { ...place, revision: await this.#waitUntilFirst(place, either.signal) };
+      } catch (error) {
+        await leave(this.#client, place);
+        if (signal.aborted) throw error;
+        if (!keeper.isGoneAfterOutage) throw keeper.lost.aborted ? keeper.lost.reason : error;
+      }
+      place = await this.#retry(signal, () => this.#grant());
+    }
+  }
+
+  async #grant(): Promise<Place> {
+    const client = this.#client;
+    const { ttlMs, endsAt, signal } = this.#options;
+    const lease = await confirm(() => client.grantLease(ttlMs, { endsAt, signal }));
+    this.#keeper = new LeaseKeeper((call) => client.keepLease(lease.id, call), lease, 'waiter');
+    return { key: `${this.#contender.name}/${lease.id}`, leaseId: lease.id, keeper: this.#keeper };
+  }
+
+  async #waitUntilFirst(place: Place, signal: AbortSignal): Promise<number> {
+    const { name, onBlocked } = this.#contender;
+    const { key, keeper } = place;
+    let created = await this.#enqueue(place, signal);
+    for (;;) {
+      const { entries, revision } = await this.#retry(signal, () =>
+        this.#client.range({ prefix: `${name}/` }, { keysOnly: true, signal }),
+      );
+      const { own, before } = findPlace(entries, key, created);
+      created ??= own?.createRevision;
+      if (before !== undefined) {
+        onBlocked?.(before);
+        const watch = { key: before.key, at: revision, signal };
+        await waitUntilDeleted(this.#client, watch, this.#contact).catch((error: unknown) => {
+          // The watch may have missed the deletion, so read the queue again.
+          if (!hasCode(error, 'COMPACTED')) throw error;
+        });
+      } else if (own === undefined && keeper.isInContact) throw keyLostError(key);
+      else if (own !== undefined && keeper.tryHold()) return own.createRevision;
+      // Only a renewal can show how long the lease will last, or that a missing key has expired with it.
+      else await keeper.regainContact(signal);
+    }
+  }
+
+  /** Creates the key. Returns its revision, or undefined if only the queue can tell. */
+  #enqueue({ key, leaseId }: Place, signal: AbortSignal): Promise<number | undefined> {
+    const { endsAt } = this.#options;
+    const options = { leaseId, condition: { type: 'absent' }, endsAt, signal } as const;
+    return this.#retry(signal, async (retries) => {
+      try {
+        return (await this.#client.set(key, this.#contender.value, options)).revision;
+      } catch (error) {
+        // The lease is gone, or an attempt whose response was lost has created the key.
+        if (hasCode(error, 'NOT_FOUND') || (retries > 0 && hasCode(error, 'CONDITION_FAILED')))
+          return undefined;
+        throw error;
+      }
+    });
+  }
+
+  /** Repeats a call until it reaches the cluster. The call must reject once the signal has aborted. */
+  async #retry<Result>(
+    signal: AbortSignal,
+    call: (retries: number) => Promise<Result>,
+  ): Promise<Result> {
+    for (let retries = 0; ; retries += 1) {
+      try {
+        const result = await call(retries);
+        this.#contact.onInTouch();
+        return result;
+      } catch (error) {
+        if (signal.aborted || !isOutage(error)) throw error;
+        this.#contact.onOutOfTouch(error);
+      }
+      await within(withJitter(backoffMs(limits.retry, retries), Math.random), signal);
+    }
+  }
+}
+
+/** Finds a key in the queue, and the one just ahead of it. A key that was deleted and created again does not count. */
+function findPlace(
+  entries: readonly RangeEntry[],
+  key: string,
+  created: number | undefined,
+): { readonly own?: Item | undefined; readonly before?: Item | undefined } {
+  const queue = entries
+    .filter((entry) => entry.type === 'item')
+    .sort((a, b) => a.createRevision - b.createRevision);
+  const position = queue.findIndex((item) => item.key === key);
+  const own = queue[position];
+  if (own === undefined || own.createRevision !== (created ?? own.createRevision)) return {};
+  return { own, before: queue[position - 1] };
+}
+
+/** Stops renewing and revokes the lease, which deletes the key. If that fails, the lease expires by itself. */
+export async function leave(client: KvClient, { leaseId, keeper }: Place): Promise<void> {
+  keeper[Symbol.dispose]();
+  if (keeper.lost.aborted) return;
+  await client.revokeLease(leaseId, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);
+}
+
+/** Resolves when a key that existed at revision `at` is deleted. */
+export async function waitUntilDeleted(
+  client: KvClient,
+  { key, at, signal }: { readonly key: string; readonly at: number; readonly signal: AbortSignal },
+  { onOutOfTouch, onInTouch }: ContactListeners = {},
+): Promise<void> {
+  const options = { fromRevision: at + 1, keysOnly: true, signal, onOutOfTouch, onInTouch };
+  for await (const message of client.watch(singleKeyRange(key), options)) {
+    if (message.type === 'changes' && message.events.some(({ type }) => type === 'delete')) return;
+  }
+}
+
+export function keyLostError(key: string): MokvError {
+  const message = `the key ${quoted(key)} was deleted, or its lease has expired`;
+  return new MokvError('NOT_FOUND', message, {
+    hint: 'use a longer TTL if the process can be paused for that long',
+  });
+}
