@@ -7,6 +7,8 @@ export class Clock {
   #read: number;
   #readAt = 0;
   #jumpMs = 0;
+  /** Time that the uptime counts and the monotonic clock does not. */
+  suspendedMs = 0;
 
   constructor(scheduler: Scheduler, startMs: number) {
     this.#scheduler = scheduler;
@@ -24,6 +26,11 @@ export class Clock {
 
   wall(): number {
     return Math.round(epochMs + this.#scheduler.now + this.#jumpMs);
+  }
+
+  /** In seconds with two decimals, as on Linux. */
+  uptime(): number {
+    return Math.floor((this.now() + this.suspendedMs) / 10) / 100;
   }
 
   setRate(rate: number): void {

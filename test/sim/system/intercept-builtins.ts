@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import { registerHooks, syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import timers from 'node:timers';
 import { loadLevelDb } from '../../../src/node/storage/log-database.ts';
 import { call, fileCalls, type Handle } from './file-calls.ts';
@@ -67,6 +68,7 @@ function interceptTime(): void {
   divert(timers.promises, 'setImmediate', (system) => delay(system, system.turnMs()));
   divert(Date, 'now', ({ clock }) => clock.wall());
   divert(performance, 'now', ({ clock }) => clock.now());
+  divert(os, 'uptime', ({ clock }) => clock.uptime());
   // Report an idle event loop, since running code takes no virtual time.
   divert(performance, 'eventLoopUtilization', () => ({ active: 0 }));
 }

@@ -1,0 +1,170 @@
+import type { KvClient } from '../../../src/client/kv-client.ts';
+import { type HeldLock, lock } from '../../../src/client/locks/lock.ts';
+import { within } from '../../../src/shared/async/within.ts';
+import { MokvError, messageOf } from '../../../src/shared/errors.ts';
+import { Host, type Sleep } from './host.ts';
+import { ModelClient } from './model-client.ts';
+import type { World } from './world.ts';
+
+/** The longest time from waking up until the lease is checked, as the manual states it, plus a late timer. */
+const checkMs = 255;
+
+/** A program that takes the lock again and again, and checks what happens to it. */
+export class Contender {
+  readonly name: string;
+  readonly host: Host;
+  readonly client: ModelClient;
+  isDone = false;
+  onAcquired: () => void = () => undefined;
+  readonly #world: World;
+  #held: HeldLock | undefined;
+  /** Where this turn's leases start in `client.leases`. */
+  #firstLease = 0;
+  /** The lease that an operator revoked, or whose key was deleted. */
+  #evicted: { readonly id: number; readonly atMs: number } | undefined;
+  #faults = 0;
+  #disturbedMs = Number.NEGATIVE_INFINITY;
+  #steppedMs = Number.NEGATIVE_INFINITY;
+  #checkedAtMs = 0;
+  /** When the machine woke from a freeze, until a renewal sent after that has ended. */
+  #thawedMs: number | undefined;
+  /** Whether that renewal has been sent. */
+  #isRenewing = false;
+
+  constructor(world: World, name: string) {
+    const { scheduler, rng, latencyMs } = world;
+    this.#world = world;
+    this.name = name;
+    this.host = new Host(scheduler, rng);
+    const timeoutMs = rng.magnitude(latencyMs + 200, 120_000);
+    this.client = new ModelClient(world, this.host, name, timeoutMs);
+    this.client.onGrant = () => this.#checkRequeue();
+    this.client.onRenewal = () => {
+      this.#isRenewing = true;
+    };
+    this.client.onRenewalEnded = (sentMs) => {
+      if (this.#thawedMs === undefined || sentMs < this.#thawedMs) return;
+      this.#thawedMs = undefined;
+      this.#checkedAtMs = Math.max(this.#checkedAtMs, scheduler.now + checkMs);
+    };
+  }
+
+  /** Whether the program is running and believes that it holds the lock, without one of the manual's excuses. */
+  get claimsLock(): boolean {
+    if (this.#held === undefined || this.#held.lost.aborted || this.#isEvicted) return false;
+    const { now } = this.#world.scheduler;
+    const isChecking =
+      now < this.#checkedAtMs || (this.#thawedMs !== undefined && this.#isRenewing);
+    return !this.host.isAsleep && !isChecking;
+  }
+
+  start(isStopping: () => boolean, check: () => void): void {
+    const loop = async (): Promise<void> => {
+      while (!isStopping()) await this.#takeTurn(check);
+      this.isDone = true;
+    };
+    this.host.run(() => this.#world.scheduler.follow(loop()));
+  }
+
+  /** Marks the network or the cluster as unhealthy. Returns a function to call when that ends. */
+  disturb(): () => void {
+    this.#faults += 1;
+    return () => {
+      this.#faults -= 1;
+      this.#disturbedMs = this.#world.scheduler.now;
+    };
+  }
+
+  sleep(how: Sleep, ms: number): void {
+    if (this.host.isAsleep) return;
+    const end = this.disturb();
+    this.host.sleep(how, ms, () => {
+      const { now } = this.#world.scheduler;
+      this.#checkedAtMs = now + checkMs;
+      if (how === 'freeze') [this.#thawedMs, this.#isRenewing] = [now, false];
+      end();
+    });
+  }
+
+  stepClock(ms: number): void {
+    this.host.clock.jump(ms);
+    this.#steppedMs = this.#world.scheduler.now;
+  }
+
+  evict(how: 'revoke' | 'deleteKey'): void {
+    const { cluster, scheduler } = this.#world;
+    const id = this.#lease;
+    const lease = id !== undefined && cluster.has(id) ? cluster.leases.get(id) : undefined;
+    if (id === undefined || lease === undefined) return;
+    this.#evicted = { id, atMs: scheduler.now };
+    if (how === 'revoke') cluster.revoke(id);
+    else delete lease.key;
+  }
+
+  get #lease(): number | undefined {
+    return this.client.leases.slice(this.#firstLease).at(-1);
+  }
+
+  get #isEvicted(): boolean {
+    return this.#evicted !== undefined && this.#evicted.id === this.#lease;
+  }
+
+  /** Whether the cluster and the network have been healthy for long enough that every renewal since went well. */
+  get #isHealthy(): boolean {
+    const { scheduler, ttlMs } = this.#world;
+    return this.#faults === 0 && scheduler.now - this.#disturbedMs > 1.5 * ttlMs;
+  }
+
+  async #takeTurn(check: () => void): Promise<void> {
+    const { rng, ttlMs, note, fail } = this.#world;
+    await within(rng.exponential(this.#world.idleMs));
+    this.#firstLease = this.client.leases.length;
+    await using held = await this.#acquire();
+    if (held === undefined) return;
+    this.#held = held;
+    this.#thawedMs = undefined;
+    note(this.name, 'acquired', held.key);
+    const isValid = this.#world.cluster.has(this.#lease ?? 0) && !held.lost.aborted;
+    if (!isValid && !this.#isEvicted)
+      fail('L3', `${this.name} took the lock without a valid lease`);
+    check();
+    this.onAcquired();
+    await within(rng.magnitude(10, 5 * ttlMs), held.lost);
+    this.#held = undefined;
+    if (!held.lost.aborted) return note(this.name, 'released');
+    const reason = messageOf(held.lost.reason);
+    note(this.name, 'lost', reason);
+    if (this.#isHealthy && !this.#isEvicted)
+      fail('L2', `${this.name} lost the lock in a healthy cluster: ${reason}`);
+  }
+
+  async #acquire(): Promise<HeldLock | undefined> {
+    const { rng, ttlMs, note, fail } = this.#world;
+    const timeoutMs = rng.chance(0.2) ? rng.magnitude(100, 10 * ttlMs) : undefined;
+    const endsAt = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+    const limit =
+      timeoutMs && rng.chance(0.5) ? { deadline: Date.now() + timeoutMs } : { timeoutMs };
+    try {
+      return await lock(this.client as unknown as KvClient, 'job', { ttlMs, ...limit });
+    } catch (error) {
+      if (!(error instanceof MokvError)) throw error;
+      note(this.name, 'gave up', error.message);
+      const mayGiveUp = this.#lease === undefined || this.#isEvicted;
+      if (!mayGiveUp && performance.now() < endsAt - 1)
+        fail('L3', `${this.name} stopped waiting: ${error.message}`);
+      return undefined;
+    }
+  }
+
+  #checkRequeue(): void {
+    const { cluster, scheduler, ttlMs, note, fail } = this.#world;
+    const id = this.#lease;
+    if (id === undefined) return;
+    note(this.name, 'queued again');
+    if (cluster.has(id)) fail('L3', `${this.name} gave up its place, although its lease exists`);
+    const hasStepped = scheduler.now - this.#steppedMs < 1.5 * ttlMs;
+    const isRecent = scheduler.now - (this.#evicted?.atMs ?? 0) < ttlMs;
+    if (this.#isEvicted && isRecent && this.#isHealthy && !hasStepped)
+      fail('L3', `${this.name} queued again after its lease was revoked`);
+  }
+}

@@ -1,0 +1,56 @@
+import { one } from '../mutants/mutant.ts';
+
+const clock = 'src/shared/time/steady-clock.ts';
+const state = 'src/client/locks/lease-state.ts';
+const keeper = 'src/client/locks/lease-keeper.ts';
+const queue = 'src/client/locks/lock-queue.ts';
+
+const onWallClock = {
+  'this.#hasFailed ? Math.max(jumpMs(this.#confirmed, now), 0) : 0': 'jumpMs(this.#confirmed, now)',
+};
+
+/** Deliberate bugs, each with the faults that expose it and the invariant that it breaks. */
+export const lockMutants = [
+  { ...one('a step forward counts', state, onWallClock), faults: 'stepForward', breaks: 'L2' },
+  { ...one('a step back counts', state, onWallClock), faults: 'stepBack,partition', breaks: 'L1' },
+  {
+    ...one('only a renewal limits the hold', state, {
+      'this.#sent = confirmed;': 'this.#sent = this.grant = confirmed;',
+      'this.#isHolding ? ': 'this.#isHolding && this.#confirmed !== this.grant ? ',
+    }),
+    faults: 'partitionOnAcquire',
+    breaks: 'L1',
+  },
+  {
+    ...one('the TTL counts from the response', keeper, {
+      'onRenewed(sent)': 'onRenewed(this.#clock.now())',
+    }),
+    faults: 'partition',
+    breaks: 'L1',
+  },
+  {
+    ...one('suspended time is ignored', clock, { "process.platform === 'linux'": 'false' }),
+    faults: 'suspend,partition',
+    breaks: 'L1',
+  },
+  {
+    ...one('a jump starts no renewal', state, { ' && !hasJumped': '' }),
+    faults: 'freeze',
+    breaks: 'L1',
+  },
+  {
+    ...one('a waiter needs no renewal', state, { '||= this.isInContact(now)': '= true' }),
+    faults: 'leaderChange',
+    breaks: 'L3',
+  },
+  {
+    ...one('a waiter gives up in an outage', queue, { "lease, 'waiter'": "lease, 'holder'" }),
+    faults: 'leaderChange',
+    breaks: 'L3',
+  },
+  {
+    ...one('a revoked waiter queues again', keeper, { ' && !this.#state.isInContact(now)': '' }),
+    faults: 'revoke',
+    breaks: 'L3',
+  },
+];
