@@ -15,8 +15,10 @@ export function stallProofClockForFile(): void {
       advanceTimeDelta: tickMs,
     });
     // Mock only `performance.now`: Vitest's fake would replace the whole object and restart at 0.
-    const originMs = Date.now() - performance.now();
-    const now = vi.spyOn(performance, 'now').mockImplementation(() => Date.now() - originMs);
+    // Keep the fake `Date.now` itself, so that a test can step the wall clock by mocking it.
+    const fakeNow = Date.now.bind(Date);
+    const originMs = fakeNow() - performance.now();
+    const now = vi.spyOn(performance, 'now').mockImplementation(() => fakeNow() - originMs);
     return () => {
       now.mockRestore();
       vi.useRealTimers();

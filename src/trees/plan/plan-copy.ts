@@ -5,6 +5,7 @@ import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { noteKeys, reportIfRestricted, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
@@ -33,7 +34,7 @@ export async function readSource(
   mustBeWhole = false,
 ): Promise<Source> {
   const all = await readTree(context, tree, mustBeWhole);
-  const readAtMs = performance.now();
+  const readAtMs = steadyTimeMs();
   const items = await withoutLeased(context.reporter, [...all.values()]);
   return { ...tree, items, hasLeased: items.length < all.size, readAtMs };
 }

@@ -2,6 +2,7 @@ import type { Compare, Item, Operation, Transaction } from '../../client/kv-api.
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 
 export interface Plan {
   readonly changes: readonly PlannedChange[];
@@ -19,7 +20,7 @@ export type PlannedChange =
 
 interface PlannedWrite {
   readonly after: Uint8Array;
-  /** The expiry time, if any, on the local clock, so time spent at the confirmation prompt doesn't extend the TTL. */
+  /** The expiry time, if any, by `steadyTimeMs`, so time spent at the confirmation prompt doesn't extend the TTL. */
   readonly localExpiresAtMs?: number | undefined;
 }
 
@@ -109,9 +110,7 @@ function toOperation(change: PlannedChange): Operation {
   if (action === 'delete') return { type: 'delete', key };
   const { after: value, localExpiresAtMs } = change;
   const ttl =
-    localExpiresAtMs === undefined
-      ? {}
-      : { ttlMs: Math.max(Math.ceil(localExpiresAtMs - performance.now()), 1) };
+    localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - steadyTimeMs(), 1) };
   return { type: 'set', key, value, ...ttl };
 }
 

@@ -110,7 +110,7 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
         effect({ type: 'runLine', line: text }),
       ];
     case 'since': {
-      const since = parseTimeOrRevision(text.trim(), state.nowMs);
+      const since = parseTimeOrRevision(text.trim(), state.nowMs + state.stepMs);
       if (since === undefined) return [rejectInput(prompt, timeOrRevisionHint)];
       return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
     }

@@ -91,7 +91,7 @@ function changesActions(
   moment: string,
   prefix: string,
 ): readonly KeyAction[] {
-  const since = parseTimeOrRevision(moment, state.nowMs);
+  const since = parseTimeOrRevision(moment, state.nowMs + state.stepMs);
   if (since === undefined)
     return [showNotice('warning', `changes requires a start time, ${timeOrRevisionHint}`)];
   return [{ type: 'changesShown', prefix, since }];

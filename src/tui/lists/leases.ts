@@ -53,8 +53,12 @@ export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
   ];
 }
 
-export function lockColumns(nowMs: number, showsValues: boolean): readonly Column<LockRow>[] {
-  const ageMs = ({ atMs }: LockTime): number => Math.max(nowMs - atMs, 0);
+export function lockColumns(
+  nowMs: number,
+  stepMs: number,
+  showsValues: boolean,
+): readonly Column<LockRow>[] {
+  const ageMs = ({ atMs }: LockTime): number => Math.max(nowMs + stepMs - atMs, 0);
   return [
     { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
     textColumn('STATE', 0, ({ place }) => (place === 0 ? 'held' : `queue #${place}`), {

@@ -196,12 +196,14 @@ export function nodeColumns({
 export function paneColumns({
   cluster,
   nowMs,
+  stepMs,
   charset,
 }: {
   readonly cluster:
     | { readonly nodes: readonly NodeRow[]; readonly commitIndex: number }
     | undefined;
   readonly nowMs: number;
+  readonly stepMs: number;
   readonly charset: Charset;
 }): readonly Column<NodeRow>[] {
   const [star, cross] = charset === 'ascii' ? (['*', 'x'] as const) : (['★', '✗'] as const);
@@ -219,7 +221,7 @@ export function paneColumns({
     { ...(cluster?.nodes.every(isLost) ? blankIfLost(gossipColumn) : gossipColumn), hideOrder: 12 },
     // In a narrow pane, hide the CONTACT column before RTT, because the REMARK column already shows when a node has
     // been unreachable for a long time.
-    ...statColumns(cluster?.commitIndex ?? 0, nowMs)
+    ...statColumns(cluster?.commitIndex ?? 0, nowMs + stepMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : blankIfLost(column))),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },

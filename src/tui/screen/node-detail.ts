@@ -27,7 +27,7 @@ export function nodeLines(state: DashboardState, id: string, width: number): rea
   const { log, configuration } = detail.info;
   return [
     ...status,
-    ...processFields(detail.info, state.nowMs).flatMap(wrap),
+    ...processFields(detail.info, state.nowMs + state.stepMs).flatMap(wrap),
     plain('Log, newest first', 'strong'),
     // Only warnings and errors are wrapped, so that their cause is never cut off.
     ...log

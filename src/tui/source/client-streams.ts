@@ -1,7 +1,7 @@
 import { clientReportMs } from '../../shared/cluster/client-load.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
 import { afterFailure, retryMs, type SourceContext, toFailure } from './source-context.ts';
 import { type NodeReports, sumReports } from './sum-reports.ts';
@@ -21,7 +21,7 @@ type Nodes = NonNullable<Subscriptions['clients']>;
 export class ClientStreams {
   readonly #context: SourceContext;
   readonly #nodes: Nodes;
-  readonly #startedAtMs = unixTimeMs();
+  readonly #startedAtMs = steadyTimeMs();
   readonly #reports = new Map<string, NodeReports>();
   readonly #failures = new Map<string, { readonly count: number; readonly reason: string }>();
 
@@ -36,7 +36,10 @@ export class ClientStreams {
       if (addr === undefined) throw new MokvError('UNAVAILABLE', `no known address for ${id}`);
       const call = { at: parseEndpoint(addr), signal };
       for await (const report of this.#context.client.cluster.clients(call)) {
-        const reports = [...(this.#reports.get(id) ?? []), { report, receivedAtMs: unixTimeMs() }];
+        const reports = [
+          ...(this.#reports.get(id) ?? []),
+          { report, receivedAtMs: steadyTimeMs() },
+        ];
         this.#reports.set(id, reports.slice(-limits.reportsMax));
         this.#failures.delete(id);
         this.#publish();
@@ -66,7 +69,7 @@ export class ClientStreams {
 
   #publish(): void {
     const isSilent = (id: string): boolean =>
-      unixTimeMs() - (this.#reports.get(id)?.at(-1)?.receivedAtMs ?? this.#startedAtMs) >
+      steadyTimeMs() - (this.#reports.get(id)?.at(-1)?.receivedAtMs ?? this.#startedAtMs) >
       limits.silentMs;
     const missing = this.#nodes.flatMap(({ id }) => {
       const reason = this.#failures.get(id)?.reason ?? (isSilent(id) && 'no response');

@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/health/cluster-view.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { readClocks, steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { NodeResponses, TimedResponse } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';
 import { buildClusterState, type PollResults } from './cluster-state.ts';
@@ -51,7 +51,7 @@ export class ClusterPoll {
     try {
       const endsAt = this.#deadline(limits.firstMs);
       const value = await client.cluster.status({ endsAt, signal });
-      this.#first = { value, atMs: unixTimeMs() };
+      this.#first = { value, atMs: steadyTimeMs() };
       this.#publishConnection(undefined, 0);
       this.#leader = await this.#forwardedLeader(signal);
       this.#publish();
@@ -69,7 +69,7 @@ export class ClusterPoll {
     try {
       const endsAt = this.#deadline(limits.nodeMs);
       const value = await this.#context.client.cluster.leaderStatus({ endsAt, signal });
-      return { value, atMs: unixTimeMs() };
+      return { value, atMs: steadyTimeMs() };
     } catch (error) {
       if (error instanceof MokvError) return undefined;
       throw error;
@@ -80,7 +80,7 @@ export class ClusterPoll {
     const { client, intervalMs } = this.#context;
     try {
       const endsAt = this.#deadline(limits.poolMs);
-      this.#pool = { value: await client.gossip.members({ endsAt, signal }), atMs: unixTimeMs() };
+      this.#pool = { value: await client.gossip.members({ endsAt, signal }), atMs: steadyTimeMs() };
       this.#publish();
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
@@ -104,7 +104,7 @@ export class ClusterPoll {
       this.#nodes.set(
         id,
         value.nodeId === id
-          ? { last: { value, atMs: unixTimeMs() }, attempt: { type: 'answered', rttMs } }
+          ? { last: { value, atMs: steadyTimeMs() }, attempt: { type: 'answered', rttMs } }
           : { last: before?.last, attempt: { type: 'failed' } },
       );
       this.#publish();
@@ -151,7 +151,7 @@ export class ClusterPoll {
   #publishConnection(failure: Failure | undefined, waitMs: number): void {
     const { updates } = this.#context;
     if (failure?.type === 'failed') {
-      const retryAtMs = unixTimeMs() + waitMs;
+      const retryAtMs = steadyTimeMs() + waitMs;
       const { message: reason, cause } = failure;
       updates.add({ type: 'disconnected', reason, cause, retryAtMs }, 'soon');
       this.#failures += 1;
@@ -174,7 +174,8 @@ export class ClusterPoll {
       events: events.latest?.value,
       load: load.latest?.value,
     };
-    const cluster = buildClusterState(results, unixTimeMs());
+    const { nowMs, stepMs } = readClocks();
+    const cluster = buildClusterState(results, nowMs, stepMs);
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([
       leaderId,

@@ -142,7 +142,7 @@ describe('buildClusterState', () => {
             heardOf({ first: own, nodes: { n1: answered(own), n2 } }),
             nowMs,
           );
-          const columns = paneColumns({ cluster, nowMs, charset: 'unicode' });
+          const columns = paneColumns({ cluster, nowMs, stepMs: 0, charset: 'unicode' });
           const [applied = 0, lag = 0] = ['APPLIED', 'LAG'].map((name) =>
             Number(
               cluster.nodes
@@ -200,7 +200,7 @@ describe('the nodes pane', () => {
   function rowOf(id: string, results: PollResults): string {
     const cluster = buildClusterState(results, nowMs);
     const row = cluster.nodes.find((node) => node.id === id);
-    return paneColumns({ cluster, nowMs, charset: 'unicode' })
+    return paneColumns({ cluster, nowMs, stepMs: 0, charset: 'unicode' })
       .filter(({ name }) => ['', 'ROLE', 'GOSSIP', 'APPLIED', 'LAG', 'REMARK'].includes(name))
       .map(({ text }) => row && text(row))
       .join(' ');

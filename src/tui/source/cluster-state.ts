@@ -41,8 +41,8 @@ export interface PollResults {
 }
 
 /** Builds the cluster state from responses that arrived at different times. */
-export function buildClusterState(results: PollResults, nowMs: number): ClusterState {
-  const view = assess(buildView(results, nowMs));
+export function buildClusterState(results: PollResults, nowMs: number, stepMs = 0): ClusterState {
+  const view = assess(buildView(results, nowMs + stepMs));
   const { status, quorum } = view;
   const leader = status.role === 'leader' ? status : undefined;
   const { leaderContactMs } = results.first.value;

@@ -4,7 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { compileContains, compilePattern } from '../../shared/keys/key-pattern.ts';
 import { sum } from '../../shared/sum.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { foldersOf, type KeysQuery, nameOf, parseSearch } from '../lists/keys.ts';
 import { shownPage } from '../state/lists.ts';
 import { consistencyOf } from '../state/staleness.ts';
@@ -287,7 +287,7 @@ export class KeysPane {
 
   #noteChange(key: string): void {
     this.#changed.delete(key);
-    this.#changed.set(key, unixTimeMs());
+    this.#changed.set(key, steadyTimeMs());
     if (this.#changed.size <= limits.changedMax) return;
     const [oldest] = this.#changed.keys();
     if (oldest !== undefined) this.#changed.delete(oldest);

@@ -1,6 +1,6 @@
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
 import { type LockTimes, queuedSince } from './lock-times.ts';
@@ -75,7 +75,7 @@ async function listLeases(client: SourceClient, signal: AbortSignal): Promise<Le
   const leases = await client.leases({ limit: limits.leasesMax, signal });
   return leases.map(({ remainingMs = 0, ...lease }) => ({
     ...lease,
-    expiresAtMs: unixTimeMs() + remainingMs,
+    expiresAtMs: steadyTimeMs() + remainingMs,
   }));
 }
 

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
@@ -10,6 +10,7 @@ import { selectedEntry, shownPage } from '../state/lists.ts';
 import { type DashboardState, initialState } from '../state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
+import { snapshotRecord } from '../text/page.ts';
 import { LiveSource } from './live-source.ts';
 
 stallProofClockForFile();
@@ -391,6 +392,22 @@ describe('details', () => {
     expect(nodeDetail.latest?.value.info.configuration).toEqual(configuration);
   });
 });
+
+it.each([3_600_000, -3_600_000])(
+  'a clock step of %d ms changes timestamps, not ages',
+  async (ms) => {
+    start();
+    const before = await shows('a recording', (state) => state.recordings[0] && state);
+    const wallMs = Date.now();
+    const readWall = Date.now.bind(Date);
+    using _ = vi.spyOn(Date, 'now').mockImplementation(() => readWall() + ms);
+    const after = await shows('a later recording', (state) =>
+      state.stepMs !== 0 && state.recordings.length > before.recordings.length ? state : undefined,
+    );
+    expect(Math.abs(after.nowMs - before.nowMs)).toBeLessThan(Math.abs(ms) / 2);
+    expect(snapshotRecord(after)).toMatchObject({ time_ms: expect.closeTo(wallMs + ms, -6) });
+  },
+);
 
 it('nothing keeps running after shutdown', async () => {
   store.dispatch({ type: 'viewChosen', view: 'keys' });

@@ -1,4 +1,4 @@
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { KeysPage, KeysQuery } from '../lists/keys.ts';
 import type { Freshness } from '../state/actions.ts';
 
@@ -27,7 +27,7 @@ export class PageCache {
     }
     this.#pages.delete(id);
     this.#pages.set(id, {
-      page: { ...page, wasCurrent, staleSinceMs: page.staleSinceMs ?? unixTimeMs() },
+      page: { ...page, wasCurrent, staleSinceMs: page.staleSinceMs ?? steadyTimeMs() },
       anchor,
     });
     const [oldest = ''] = this.#pages.keys();

@@ -4,7 +4,7 @@ import type { GossipClient } from '../../client/administration/gossip-client.ts'
 import type { KvClient } from '../../client/kv-client.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { PageCache } from './page-cache.ts';
@@ -143,10 +143,10 @@ export function expiryOf({
 }: {
   readonly remainingMs?: number | undefined;
 }): number | undefined {
-  return remainingMs === undefined ? undefined : unixTimeMs() + remainingMs;
+  return remainingMs === undefined ? undefined : steadyTimeMs() + remainingMs;
 }
 
 /** Returns the local time at which a stale read's data was last up to date. */
 export function staleSinceOf({ ageMs = 0 }: { readonly ageMs: number | undefined }): number {
-  return unixTimeMs() - ageMs;
+  return steadyTimeMs() - ageMs;
 }

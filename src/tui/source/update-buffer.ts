@@ -1,4 +1,4 @@
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { readClocks } from '../../shared/time/steady-time.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { Update } from '../state/actions.ts';
 import type { LoadBucket, Part } from '../state/model.ts';
@@ -129,7 +129,7 @@ export class UpdateBuffer {
     this.#soon = undefined;
     if (this.#timer !== undefined) this.start();
     this.#flushedMs = performance.now();
-    this.#store.dispatch({ type: 'received', nowMs: unixTimeMs(), updates });
+    this.#store.dispatch({ type: 'received', ...readClocks(), updates });
   }
 
   #recentEvents(): EventRow[] {

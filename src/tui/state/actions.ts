@@ -20,7 +20,12 @@ import type { TimeOrRevision } from './time-or-revision.ts';
 /** All state changes. `received` comes from the data source, and the rest come from the UI. */
 export type Action =
   /** Delivers a batch of updates from the data source and advances the dashboard's clock. */
-  | { readonly type: 'received'; readonly nowMs: number; readonly updates: readonly Update[] }
+  | {
+      readonly type: 'received';
+      readonly nowMs: number;
+      readonly stepMs?: number;
+      readonly updates: readonly Update[];
+    }
   | UiAction;
 
 /** Maps each action type to its reducer, a pure function. */

@@ -45,6 +45,7 @@ interface TableWindow {
 export function buildList(state: DashboardState, view: ListView): List {
   const cluster = shownCluster(state);
   const nowMs = shownAtMs(state);
+  const { stepMs } = state;
   const leasesAtMs = Math.min(nowMs, readAtMs(state, 'leases'));
   const { leases, locks } = state.leases.latest?.value ?? {};
   const clients = state.clients.latest?.value;
@@ -72,7 +73,7 @@ export function buildList(state: DashboardState, view: ListView): List {
     case 'nodes':
       return list(
         cluster?.nodes,
-        paneColumns({ cluster, nowMs, charset: state.setup.charset }),
+        paneColumns({ cluster, nowMs, stepMs, charset: state.setup.charset }),
         ({ id }) => id,
       );
     case 'events':
@@ -88,13 +89,13 @@ export function buildList(state: DashboardState, view: ListView): List {
     case 'changes':
       return list(
         state.changes.latest?.value.rows,
-        changeColumns(revisionTimeLookup(state), nowMs, showsValues(state)),
+        changeColumns(revisionTimeLookup(state), nowMs + stepMs, showsValues(state)),
         changeId,
       );
     case 'leases':
       return list(leases, leaseColumns(leasesAtMs), ({ id }) => `${id}`);
     case 'locks':
-      return list(locks, lockColumns(leasesAtMs, showsValues(state)), ({ key }) => key);
+      return list(locks, lockColumns(leasesAtMs, stepMs, showsValues(state)), ({ key }) => key);
     case 'clients':
       return list(clients?.rows, clientColumns, ({ id }) => id, clients?.total);
   }

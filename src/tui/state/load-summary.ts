@@ -81,7 +81,10 @@ export function loadSummary(
   const series = [...(state.load.latest?.value ?? [])]
     .filter(([id]) => nodeId === undefined || id === nodeId)
     .map(([, buckets]) => buckets);
-  const endSecond = lastCompleteSecond(series, Math.floor(shownAtMs(state) / 1000));
+  const endSecond = lastCompleteSecond(
+    series,
+    Math.floor((shownAtMs(state) + state.stepMs) / 1000),
+  );
   if (endSecond === undefined) return undefined;
   const bySecond = groupBySecond(series, endSecond, seconds);
   const kinds = operationKinds.filter(

@@ -12,8 +12,8 @@ import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
 
 /**
- * The dashboard's data model. Fields ending in `AtMs` are Unix milliseconds on the local clock. Strings are unescaped
- * and must go through `printable` before rendering.
+ * The dashboard's data model. Fields ending in `AtMs` are times by `steadyTimeMs`. Strings are unescaped and
+ * must go through `printable` before rendering.
  */
 
 /** The dashboard's resources, each of which can fail to load independently. */

@@ -20,7 +20,7 @@ export function outageEntries(
   cluster: ClusterState | undefined,
   atMs: number,
 ): readonly TimelineEntry[] {
-  const { connection, disconnections, recordings } = state;
+  const { connection, disconnections, stepMs } = state;
   const isLeaderless = cluster && cluster.leaderId === undefined && cluster.quorum.voters > 0;
   const lost =
     connection.type === 'stale' && cluster ? [{ fromMs: connection.sinceMs, toMs: atMs }] : [];
@@ -29,16 +29,16 @@ export function outageEntries(
       .filter(({ toMs }) => toMs !== undefined || isLeaderless)
       .map((one) =>
         outageEntry(
-          afterLastLeader(one, recordings, atMs),
-          cluster?.heard.statusAtMs ?? atMs,
-          atMs,
+          afterLastLeader(one, state, atMs + stepMs),
+          (cluster?.heard.statusAtMs ?? atMs) + stepMs,
+          atMs + stepMs,
         ),
       ),
     ...[...disconnections, ...lost]
       .filter(({ fromMs, toMs }) => fromMs < toMs && toMs <= atMs)
       .map(({ fromMs, toMs }) => ({
         id: `disconnection ${fromMs}`,
-        timeMs: toMs,
+        timeMs: toMs + stepMs,
         text: `no node served the dashboard for ${formatSpan(toMs - fromMs)}`,
         tone: 'warning' as const,
         events: [],
@@ -49,15 +49,15 @@ export function outageEntries(
 /** Shortens an outage that only a minority reported, if the dashboard itself saw a leader after it began. */
 function afterLastLeader(
   outage: Outage,
-  recordings: readonly ClusterState[],
+  { recordings, stepMs }: DashboardState,
   atMs: number,
 ): Outage {
   const { fromMs, toMs = atMs, minority } = outage;
   const seen = recordings.findLast(({ heard: { leaderAtMs = 0 }, electionTimeoutMs }) => {
     const marginMs = limits.stepDownTimeouts * electionTimeoutMs;
-    return fromMs + marginMs < leaderAtMs && leaderAtMs < toMs;
+    return fromMs + marginMs < leaderAtMs + stepMs && leaderAtMs + stepMs < toMs;
   })?.heard.leaderAtMs;
-  return seen && minority.length > 0 ? { ...outage, fromMs: seen, minority: [] } : outage;
+  return seen && minority.length > 0 ? { ...outage, fromMs: seen + stepMs, minority: [] } : outage;
 }
 
 function outageEntry(

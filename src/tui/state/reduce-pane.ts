@@ -118,7 +118,7 @@ function withChanges(state: DashboardState, prefix: string, since: TimeOrRevisio
 }
 
 function withPinnedWatch(state: DashboardState, prefix: string): DashboardState {
-  const since = `since ${formatTimeOfDay(state.nowMs)}`;
+  const since = `since ${formatTimeOfDay(state.nowMs + state.stepMs)}`;
   const watch = { prefix, fromRevision: undefined, since, isPinned: true };
   return withUi({ ...state, changes: emptyResource }, { watch });
 }

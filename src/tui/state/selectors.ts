@@ -22,7 +22,7 @@ export function shownCluster({
   return recordings.findLast(({ atMs }) => atMs <= frozenAtMs) ?? recordings[0];
 }
 
-/** The displayed point in time, in Unix milliseconds. */
+/** The displayed point in time, by `steadyTimeMs`. */
 export function shownAtMs({ ui, nowMs }: DashboardState): number {
   return ui.position.type === 'live' ? nowMs : ui.position.frozenAtMs;
 }
@@ -34,7 +34,7 @@ export function shownEvents(state: DashboardState): readonly EventRow[] {
   const known =
     position.type === 'live'
       ? events
-      : events.filter(({ timeMs }) => timeMs <= position.frozenAtMs);
+      : events.filter(({ timeMs }) => timeMs <= position.frozenAtMs + state.stepMs);
   return known.toReversed();
 }
 

@@ -13,8 +13,10 @@ const limits = { noticeMs: 5000 } as const;
 
 /** The whole state of the dashboard. Only the reducer in store.ts changes it. */
 export interface DashboardState extends Resources {
-  /** The time of the last update in Unix milliseconds. Ages are relative to it. */
+  /** The time of the last update by `steadyTimeMs`. Ages are relative to it. */
   readonly nowMs: number;
+  /** Add this to a time by `steadyTimeMs` before printing it, or comparing it with a node's timestamp. */
+  readonly stepMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
   /** The past periods in which no node responded, oldest first. */
@@ -241,6 +243,7 @@ const plainList: ListState = { selectedId: undefined, sort: undefined, filter: '
 export function initialState({
   setup,
   nowMs,
+  stepMs = 0,
   intervalMs,
   writes,
   mouse = 'on',
@@ -249,6 +252,7 @@ export function initialState({
 }: {
   readonly setup: Setup;
   readonly nowMs: number;
+  readonly stepMs?: number;
   readonly intervalMs: number;
   readonly writes: UiState['writes'];
   readonly mouse?: UiState['mouse'];
@@ -257,6 +261,7 @@ export function initialState({
 }): DashboardState {
   return {
     nowMs,
+    stepMs,
     setup,
     connection: { type: 'connecting', sinceMs: nowMs },
     disconnections: [],

@@ -42,7 +42,8 @@ export function reduce(state: DashboardState, action: Action): DashboardState {
 }
 
 const reducers: Reducers = {
-  received: (state, { updates, nowMs }) => updates.reduce(reduceUpdate, withClock(state, nowMs)),
+  received: (state, { updates, nowMs, stepMs = 0 }) =>
+    updates.reduce(reduceUpdate, withClock({ ...state, stepMs }, nowMs)),
   ...listReducers,
   ...paneReducers,
   ...dialogReducers,

@@ -44,7 +44,7 @@ export function resolveStart(
   const points = revisionTimeline(state);
   // Count the duration back from the latest revision sample's timestamp rather than from the local time, because the
   // node's clock may differ from the local clock.
-  const atMs = (points.at(-1)?.atMs ?? state.nowMs) - moment.ms;
+  const atMs = (points.at(-1)?.atMs ?? state.nowMs + state.stepMs) - moment.ms;
   const point = points.findLast((one) => one.atMs <= atMs);
   if (point === undefined) return { fromRevision: 1, since: 'all retained history' };
   return { fromRevision: point.revision + 1, since: `since ${formatTimeOfDay(point.atMs)}` };
@@ -62,11 +62,12 @@ export function revisionTimeLookup(
  * Returns revisions over time, oldest first. Falls back to the dashboard's recorded states if the nodes do not report
  * revisions.
  */
-function revisionTimeline({ load, recordings }: DashboardState): readonly Point[] {
+function revisionTimeline({ load, recordings, stepMs }: DashboardState): readonly Point[] {
   const series = [...(load.latest?.value.values() ?? [])].map((buckets) =>
     buckets.filter((bucket, at) => bucket.revision > 0 || (buckets[at + 1]?.revision ?? 0) > 0),
   );
   const [longest = []] = series.toSorted((left, right) => right.length - left.length);
-  if (longest.length === 0) return recordings;
+  if (longest.length === 0)
+    return recordings.map(({ atMs, revision }) => ({ atMs: atMs + stepMs, revision }));
   return longest.map(({ second, revision }) => ({ atMs: (second + 1) * 1000, revision }));
 }

@@ -20,7 +20,7 @@ export function changeLines(before: DashboardState, after: DashboardState): read
       return isNew ? [`${part}: denied: ${failure.message}`] : [];
     }),
   ];
-  const time = formatTimeOfDay(after.nowMs);
+  const time = formatTimeOfDay(after.nowMs + after.stepMs);
   return sentences.map((text) => `${time} ${printable(text, after.setup.charset)}`);
 }
 

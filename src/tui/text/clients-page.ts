@@ -46,13 +46,10 @@ export function clientsText(state: DashboardState, width: number): readonly stri
 }
 
 /** The fields that `--view clients` adds to the JSON output. */
-export function clientsRecord({
-  total,
-  rows,
-  costly,
-  missing,
-  unattributedLeases,
-}: Clients): object {
+export function clientsRecord(
+  { total, rows, costly, missing, unattributedLeases }: Clients,
+  stepMs: number,
+): object {
   return {
     clients: rows.map(clientRecord),
     hot_keys: total.keys.map(hotKeyRecord),
@@ -64,7 +61,7 @@ export function clientsRecord({
       count: request.count,
       max_us: request.durationUs,
       max_bytes: request.bytes,
-      time_ms: request.endedAtMs,
+      time_ms: request.endedAtMs + stepMs,
     })),
     missing_nodes: missing,
     unattributed_leases: unattributedLeases,

@@ -32,7 +32,7 @@ export function snapshotText(
       nodeColumns({
         connectedId: cluster?.connectedId,
         commitIndex: cluster?.commitIndex ?? 0,
-        nowMs: state.nowMs,
+        nowMs: state.nowMs + state.stepMs,
         charset,
       }),
       {
@@ -89,7 +89,7 @@ export function snapshotRecord(state: DashboardState): object {
     ui.view === 'clients' && state.clients.failure === undefined && state.clients.latest?.value;
   const cluster = shownCluster(state);
   return {
-    time_ms: nowMs,
+    time_ms: nowMs + state.stepMs,
     healthy: isHealthy(state),
     connection: connection.type,
     stale_ms: connection.type === 'stale' ? nowMs - connection.sinceMs : null,
@@ -107,7 +107,7 @@ export function snapshotRecord(state: DashboardState): object {
         cause: cause ?? null,
       })),
     denied: (['cluster', 'load', 'events'] as const).filter((part) => isDenied(state[part])),
-    ...(clients && clientsRecord(clients)),
+    ...(clients && clientsRecord(clients, state.stepMs)),
   };
 }
 

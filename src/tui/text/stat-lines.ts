@@ -23,7 +23,7 @@ interface StatColumn {
 }
 
 const columns: readonly StatColumn[] = [
-  { name: 'TIME', width: 8, text: ({ nowMs }) => formatTimeOfDay(nowMs) },
+  { name: 'TIME', width: 8, text: ({ nowMs, stepMs }) => formatTimeOfDay(nowMs + stepMs) },
   { name: 'LEADER', width: 8, text: (state) => shownCluster(state)?.leaderId ?? 'none' },
   { name: 'TERM', width: 5, text: (state) => cell(shownCluster(state)?.term) },
   { name: 'COMMIT', width: 9, text: (state) => cell(shownCluster(state)?.commitIndex) },

@@ -4,7 +4,7 @@ import { devSource, resolveConnection } from '../../../client/contexts/resolve-c
 import { shellEnvironment, shownContext } from '../../../repl/session/shell-environment.ts';
 import { LinkedAbortController, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { readClocks } from '../../../shared/time/steady-time.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { plain } from '../../../terminal/styled-text.ts';
 import { LiveSource } from '../../../tui/source/live-source.ts';
@@ -141,7 +141,7 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
         charset: options.ascii ? 'ascii' : detectCharset(environment),
         host: run.dashboardHost?.type,
       },
-      nowMs: unixTimeMs(),
+      ...readClocks(),
       intervalMs: options.interval,
       view: options.view,
       mouse: options.mouse === false ? 'off' : 'on',
