@@ -1,5 +1,5 @@
 import { tracingChannel } from 'node:diagnostics_channel';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { CallRecord } from './client-call.ts';
@@ -51,6 +51,27 @@ describe('a call', () => {
     const calls = [client.set('a', '1', over), client.set('b', '1', over), client.txn({}, over)];
     expect(await Promise.allSettled(calls)).toMatchObject([late, late, late]);
     expect(context.server(0).calls).toEqual([]);
+  });
+
+  it.each([
+    ['get', 3_600_000],
+    ['update', 3_600_000],
+    ['get', -3_600_000],
+  ] as const)('to %s keeps its time if the clock steps by %d ms', async (method, stepMs) => {
+    const client = context.client();
+    await client.set('a', '1');
+    const { promise, resolve } = Promise.withResolvers<void>();
+    context.server(0).readBarrier = () => promise;
+    const call = { deadline: Date.now() + (stepMs > 0 ? 60_000 : 300) };
+    const result =
+      method === 'get' ? client.get('a', call) : client.text().update('a', () => '2', call);
+    const readWall = Date.now.bind(Date);
+    using _ = vi.spyOn(Date, 'now').mockImplementation(() => readWall() + stepMs);
+    if (stepMs > 0) resolve();
+    const [outcome] = await Promise.allSettled([result]);
+    expect(outcome).toMatchObject(
+      stepMs > 0 ? { status: 'fulfilled' } : { reason: { code: 'DEADLINE_EXCEEDED' } },
+    );
   });
 
   it('stops an import whose source has stalled', async () => {

@@ -62,7 +62,7 @@ export class LeaseState {
     const endsAtMs = this.#isHolding ? this.#endsAtMs(now) : Number.POSITIVE_INFINITY;
     if (now.steadyMs >= endsAtMs) return { type: 'lost' };
     // A jump may be a clock correction, or the end of a pause that the steady clock missed. Only the cluster can tell.
-    const hasJumped = this.#hasJumped(this.#sent, now) && this.#inFlight < limits.inFlightMax;
+    const hasJumped = this.#hasJumped(now) && this.#inFlight < limits.inFlightMax;
     if (now.steadyMs < this.#renewAtMs && !hasJumped) {
       const ms = Math.min(endsAtMs, this.#renewAtMs) - now.steadyMs;
       return { type: 'wait', ms: Math.min(ms, limits.checkMs) };
@@ -94,17 +94,22 @@ export class LeaseState {
     this.#renewAtMs = Math.min(this.#renewAtMs, steadyMs);
   }
 
-  /** Whether the confirmation is fresh. If it is and the lease is gone, then it was revoked and has not expired. */
+  /**
+   * Whether the confirmation is fresh, even if a jump since was a pause. If it is and the lease is gone, then the lease
+   * was revoked and has not expired.
+   */
   isInContact(now: Instant): boolean {
-    const ageMs = now.steadyMs - this.#confirmed.steadyMs;
-    if (this.#hasFailed || ageMs > this.#ttlMs * shares.freshFor) return false;
-    return !this.#hasJumped(this.#confirmed, now);
+    const ageMs = now.steadyMs - this.#confirmed.steadyMs + Math.abs(jumpMs(this.#confirmed, now));
+    return !this.#hasFailed && ageMs <= this.#ttlMs * shares.freshFor;
   }
 
-  /** Makes a waiter the holder, unless it needs a successful renewal first. */
+  /** Makes a waiter the holder, unless it needs a successful renewal first. A jump until now counts as a pause. */
   tryHold(now: Instant): boolean {
-    this.#isHolding ||= this.isInContact(now);
-    return this.#isHolding;
+    if (!this.isInContact(now)) return false;
+    const { steadyMs, unixMs } = this.#confirmed;
+    this.#confirmed = { steadyMs: steadyMs - Math.max(jumpMs(this.#confirmed, now), 0), unixMs };
+    this.#isHolding = true;
+    return true;
   }
 
   /** Once a renewal has failed, a forward jump counts as a pause, because the cluster has not shown otherwise. */
@@ -114,9 +119,9 @@ export class LeaseState {
   }
 
   /** The margin covers a pause that is too short to count as a jump. */
-  #hasJumped(since: Instant, now: Instant): boolean {
+  #hasJumped(now: Instant): boolean {
     const minMs = Math.min((this.#ttlMs * shares.margin) / 2, limits.jumpMs);
-    return Math.abs(jumpMs(since, now)) > minMs;
+    return Math.abs(jumpMs(this.#sent, now)) > minMs;
   }
 }
 

@@ -25,6 +25,7 @@ export class Contender {
   #faults = 0;
   #disturbedMs = Number.NEGATIVE_INFINITY;
   #steppedMs = Number.NEGATIVE_INFINITY;
+  #offset = { direction: 'back', untilMs: 0 };
   #checkedAtMs = 0;
   /** When the machine woke from a freeze, until a renewal sent after that has ended. */
   #thawedMs: number | undefined;
@@ -76,7 +77,7 @@ export class Contender {
   }
 
   sleep(how: Sleep, ms: number): void {
-    if (this.host.isAsleep) return;
+    if (this.host.isAsleep || (how === 'freeze' && !this.#mayOffset('forward', ms))) return;
     const end = this.disturb();
     this.host.sleep(how, ms, () => {
       const { now } = this.#world.scheduler;
@@ -87,6 +88,7 @@ export class Contender {
   }
 
   stepClock(ms: number): void {
+    if (ms < 0 && !this.#mayOffset('back', 0)) return;
     this.host.clock.jump(ms);
     this.#steppedMs = this.#world.scheduler.now;
   }
@@ -99,6 +101,14 @@ export class Contender {
     this.#evicted = { id, atMs: scheduler.now };
     if (how === 'revoke') cluster.revoke(id);
     else delete lease.key;
+  }
+
+  /** Keeps freezes and steps back a TTL apart. Together they can leave no trace on any clock, so nothing can help. */
+  #mayOffset(direction: 'forward' | 'back', forMs: number): boolean {
+    const { scheduler, ttlMs } = this.#world;
+    if (direction !== this.#offset.direction && scheduler.now < this.#offset.untilMs) return false;
+    this.#offset = { direction, untilMs: scheduler.now + forMs + ttlMs };
+    return true;
   }
 
   get #lease(): number | undefined {

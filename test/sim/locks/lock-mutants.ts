@@ -15,8 +15,8 @@ export const lockMutants = [
   { ...one('a step back counts', state, onWallClock), faults: 'stepBack,partition', breaks: 'L1' },
   {
     ...one('only a renewal limits the hold', state, {
-      'this.#sent = confirmed;': 'this.#sent = this.grant = confirmed;',
-      'this.#isHolding ? ': 'this.#isHolding && this.#confirmed !== this.grant ? ',
+      'if (sent.steadyMs': 'this.wasRenewed = true; if (sent.steadyMs',
+      'this.#isHolding ? ': 'this.#isHolding && this.wasRenewed ? ',
     }),
     faults: 'partitionOnAcquire',
     breaks: 'L1',
@@ -39,7 +39,7 @@ export const lockMutants = [
     breaks: 'L1',
   },
   {
-    ...one('a waiter needs no renewal', state, { '||= this.isInContact(now)': '= true' }),
+    ...one('a waiter needs no renewal', state, { '!this.isInContact(now)': 'false' }),
     faults: 'leaderChange',
     breaks: 'L3',
   },
