@@ -4484,6 +4484,9 @@ export namespace mokv {
 
             /** StatusResponse sharedState */
             sharedState?: (mokv.v1.ISharedState|null);
+
+            /** StatusResponse failedLookups */
+            failedLookups?: (mokv.v1.IFailedLookup[]|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4663,6 +4666,9 @@ export namespace mokv {
             /** StatusResponse sharedState. */
             public sharedState?: (mokv.v1.ISharedState|null);
 
+            /** StatusResponse failedLookups. */
+            public failedLookups: mokv.v1.IFailedLookup[];
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4687,6 +4693,57 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a FailedLookup. */
+        interface IFailedLookup {
+
+            /** FailedLookup host */
+            host?: (string|null);
+
+            /** FailedLookup reason */
+            reason?: (string|null);
+        }
+
+        /** Represents a FailedLookup. */
+        class FailedLookup implements IFailedLookup {
+
+            /**
+             * Constructs a new FailedLookup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IFailedLookup);
+
+            /** FailedLookup host. */
+            public host: string;
+
+            /** FailedLookup reason. */
+            public reason: string;
+
+            /**
+             * Creates a new FailedLookup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FailedLookup instance
+             */
+            public static create(properties?: mokv.v1.IFailedLookup): mokv.v1.FailedLookup;
+
+            /**
+             * Encodes the specified FailedLookup message. Does not implicitly {@link mokv.v1.FailedLookup.verify|verify} messages.
+             * @param message FailedLookup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IFailedLookup, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailedLookup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns FailedLookup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FailedLookup;
         }
 
         /** Properties of a SharedState. */

@@ -11538,6 +11538,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
              * @property {mokv.v1.IRotationProgress|null} [rotation] StatusResponse rotation
              * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
+             * @property {Array.<mokv.v1.IFailedLookup>|null} [failedLookups] StatusResponse failedLookups
              */
 
             /**
@@ -11554,6 +11555,7 @@ export const mokv = $root.mokv = (() => {
                 this.certificates = [];
                 this.tlsFiles = [];
                 this.alarms = [];
+                this.failedLookups = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12008,6 +12010,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.sharedState = null;
 
+            /**
+             * StatusResponse failedLookups.
+             * @member {Array.<mokv.v1.IFailedLookup>} failedLookups
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.failedLookups = $util.emptyArray;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12216,6 +12226,9 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.RotationProgress.encode(message.rotation, writer.uint32(/* id 60, wireType 2 =*/482).fork(), q + 1).ldelim();
                 if (message.caKeyWarning != null && Object.hasOwnProperty.call(message, "caKeyWarning"))
                     writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
+                if (message.failedLookups != null && message.failedLookups.length)
+                    for (let i = 0; i < message.failedLookups.length; ++i)
+                        $root.mokv.v1.FailedLookup.encode(message.failedLookups[i], writer.uint32(/* id 63, wireType 2 =*/506).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -12487,6 +12500,12 @@ export const mokv = $root.mokv = (() => {
                             message.sharedState = $root.mokv.v1.SharedState.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 63: {
+                            if (!(message.failedLookups && message.failedLookups.length))
+                                message.failedLookups = [];
+                            message.failedLookups.push($root.mokv.v1.FailedLookup.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12501,6 +12520,140 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.FailedLookup = (function() {
+
+            /**
+             * Properties of a FailedLookup.
+             * @memberof mokv.v1
+             * @interface IFailedLookup
+             * @property {string|null} [host] FailedLookup host
+             * @property {string|null} [reason] FailedLookup reason
+             */
+
+            /**
+             * Constructs a new FailedLookup.
+             * @memberof mokv.v1
+             * @classdesc Represents a FailedLookup.
+             * @implements IFailedLookup
+             * @constructor
+             * @param {mokv.v1.IFailedLookup=} [properties] Properties to set
+             */
+            function FailedLookup(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * FailedLookup host.
+             * @member {string} host
+             * @memberof mokv.v1.FailedLookup
+             * @instance
+             */
+            FailedLookup.prototype.host = "";
+
+            /**
+             * FailedLookup reason.
+             * @member {string} reason
+             * @memberof mokv.v1.FailedLookup
+             * @instance
+             */
+            FailedLookup.prototype.reason = "";
+
+            /**
+             * Creates a new FailedLookup instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.FailedLookup
+             * @static
+             * @param {mokv.v1.IFailedLookup=} [properties] Properties to set
+             * @returns {mokv.v1.FailedLookup} FailedLookup instance
+             */
+            FailedLookup.create = function create(properties) {
+                return new FailedLookup(properties);
+            };
+
+            /**
+             * Encodes the specified FailedLookup message. Does not implicitly {@link mokv.v1.FailedLookup.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.FailedLookup
+             * @static
+             * @param {mokv.v1.IFailedLookup} message FailedLookup message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FailedLookup.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.host != null && Object.hasOwnProperty.call(message, "host"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.host);
+                if (message.reason != null && Object.hasOwnProperty.call(message, "reason"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
+                return writer;
+            };
+
+            /**
+             * Decodes a FailedLookup message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.FailedLookup
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.FailedLookup} FailedLookup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FailedLookup.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.FailedLookup();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.host = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.reason = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return FailedLookup;
         })();
 
         v1.SharedState = (function() {

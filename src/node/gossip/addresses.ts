@@ -1,10 +1,9 @@
-import type { LookupAddress } from 'node:dns';
-import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
+import { type Addresses, resolver } from '../../shared/net/resolver.ts';
 import { debianHostnameAddress, detectLocalAddress } from '../config/advertised-addresses.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Endpoint } from './core/messages.ts';
@@ -22,15 +21,15 @@ interface Advertised {
   readonly log: Logger;
 }
 
-interface Resolver {
-  resolve(host: string): Promise<readonly LookupAddress[]>;
+interface Network {
+  resolve(host: string, family: number): Promise<Addresses>;
   /** Best guess at this machine's reachable address when bound to 0.0.0.0 or ::. */
   ownAddress(bound: string): string | undefined;
   readonly resolveTimeoutMs: number;
 }
 
-const system: Resolver = {
-  resolve: (host) => lookup(host, { all: true }),
+const system: Network = {
+  resolve: (host, family) => resolveFamily(host, family).catch(() => resolver.resolve(host)),
   ownAddress: detectLocalAddress,
   resolveTimeoutMs: limits.resolveTimeoutMs,
 };
@@ -41,20 +40,20 @@ const system: Resolver = {
  */
 export async function advertisedEndpoint(
   { bindAddress, advertisedAddress, log }: Advertised,
-  resolver = system,
+  network = system,
 ): Promise<Partial<Endpoint>> {
   if (advertisedAddress === undefined) return {};
   const { host, port } = advertisedAddress;
   if (host === bindAddress.host) return { port };
   if (isIP(host) !== 0) return toEndpoint({ host, port });
-  const found = await resolveWithRetries(host, resolver, log);
   // If the name has both IPv4 and IPv6 addresses, prefer the family this node listens on.
   const family = isWildcardAddress(bindAddress.host) ? 4 : isIP(bindAddress.host);
+  const found = await resolveWithRetries(host, family, network, log);
   const [first] = found.toSorted(
     (a, b) => Number(b.family === family) - Number(a.family === family),
   );
   const listening = isWildcardAddress(bindAddress.host)
-    ? resolver.ownAddress(bindAddress.host)
+    ? network.ownAddress(bindAddress.host)
     : bindAddress.host;
   const isOwnName = first?.address === debianHostnameAddress && isIP(listening ?? '') !== 0;
   const address = (isOwnName ? listening : first?.address) ?? '';
@@ -64,13 +63,14 @@ export async function advertisedEndpoint(
 
 async function resolveWithRetries(
   host: string,
-  { resolve, resolveTimeoutMs }: Resolver,
+  family: number,
+  { resolve, resolveTimeoutMs }: Network,
   log: Logger,
-): Promise<readonly LookupAddress[]> {
+): Promise<Addresses> {
   const deadline = performance.now() + resolveTimeoutMs;
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await resolve(host);
+      return await resolve(host, family);
     } catch (cause) {
       if (performance.now() >= deadline) throw unresolvedHostError(host, cause);
       if (attempt === 1) log.warn({ host }, 'advertise-addr has no address yet: tries again');
@@ -102,8 +102,15 @@ export async function resolveEndpoints(
   bound: string,
 ): Promise<Endpoint[]> {
   const family = bound === '::' ? 0 : isIP(bound);
-  const found = await lookup(host, { all: true, family }).catch((cause: unknown) => {
+  const found = await resolveFamily(host, family).catch((cause: unknown) => {
     throw new MokvError('UNAVAILABLE', `cannot resolve host name ${host}`, { cause });
   });
   return found.map(({ address }) => toEndpoint({ host: address, port }));
+}
+
+/** `family` is 4, 6 or, for both, 0. */
+async function resolveFamily(host: string, family: number): Promise<Addresses> {
+  const usable = (await resolver.resolve(host)).filter((one) => !family || one.family === family);
+  // The shared result omits a family for which this machine has only a loopback address.
+  return usable.length > 0 ? usable : resolver.resolve(host, { family });
 }

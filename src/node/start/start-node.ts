@@ -56,6 +56,7 @@ import { ChangeFeed, clientAddresses, createLocalNode } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
 import { createProgressLogger, loadFittingStore, openData, replicaDisk } from './replica-disk.ts';
+import { resolvePeerNames } from './resolve-peer-names.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { startJoinChecks } from './start-join-checks.ts';
@@ -145,6 +146,7 @@ async function startParts(
   });
   const comparison = await openConsistencyCheck(base, replica);
   shutdown.add(startTicking(monotonicMs, replica));
+  shutdown.add(resolvePeerNames(id, () => replica.status().configuration.servers));
   const membership = createMembership(replica, transport, base);
   const node = createLocalNode(id, replica, base.changes, {
     ...base,

@@ -7,6 +7,7 @@ import { readSmallText } from '../files/small-file.ts';
 import { parseCertificates } from '../formats/pem.ts';
 import { unixTimeMs } from '../time/clocks.ts';
 import { buildCaBundle } from './ca-bundle.ts';
+import { dialOptions } from './resolver.ts';
 
 const limits = { callMs: 5000 } as const;
 
@@ -90,7 +91,10 @@ async function call(
     };
     const signal = AbortSignal.timeout(limits.callMs);
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request({ host, port, ca, method, path, headers, signal }, resolve)
+      request(
+        { ...dialOptions({ host, port: Number(port) }), ca, method, path, headers, signal },
+        resolve,
+      )
         .on('error', reject)
         .end(body);
     });

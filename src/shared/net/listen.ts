@@ -4,6 +4,7 @@ import { within } from '../async/within.ts';
 import { MokvError, messageOf } from '../errors.ts';
 import { errnoCodeOf } from '../files/file-error.ts';
 import type { HostPort } from './host-port.ts';
+import { dialOptions } from './resolver.ts';
 
 const limits = {
   /** A local address responds immediately, so this applies only if the machine no longer has the address. */
@@ -53,7 +54,7 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
 
 /** Whether an address of this machine accepts TCP connections. */
 export async function isListening(address: HostPort): Promise<boolean> {
-  const socket = connect(address);
+  const socket = connect(dialOptions(address));
   const connected = await within(limits.probeMs, once(socket, 'connect')).catch(() => undefined);
   socket.destroy();
   return connected !== undefined;

@@ -8,6 +8,8 @@ export class PortForward {
   /** The target for new connections. Multiple targets are used round-robin, as by a load balancer. */
   target: HostPort | readonly HostPort[];
   connections = 0;
+  /** Accepts new connections but forwards nothing, as a stopped process does. */
+  isHung = false;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
@@ -54,7 +56,7 @@ export class PortForward {
       [outer, inner],
     ] as const) {
       this.#sockets.add(from);
-      from.setNoDelay().pipe(to);
+      if (!this.isHung) from.setNoDelay().pipe(to);
       from.on('error', () => to.destroy());
       from.once('close', () => {
         to.destroy();

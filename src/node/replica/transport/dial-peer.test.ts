@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { fakeDns } from '../../../../test/support/fake-dns.ts';
 import { until } from '../../../../test/support/poll.ts';
+import { PortForward } from '../../../../test/support/processes/port-forward.ts';
 import { heartbeat } from '../../../../test/support/transport/example-messages.ts';
 import {
   peersOnly,
@@ -9,6 +11,7 @@ import {
   TestPeers,
   testPki,
 } from '../../../../test/support/transport/test-transport.ts';
+import { parseEndpoint } from '../../../shared/net/host-port.ts';
 
 let peers: TestPeers;
 
@@ -101,4 +104,32 @@ describe('a peer address', () => {
       );
     },
   );
+});
+
+describe('a peer with a host name', () => {
+  it.for(['hangs', 'is another node'])(
+    'is reached if its first address %s',
+    async (fault, { onTestFinished }) => {
+      const one = await peers.start('n1', { settings: { rpcTimeoutMs: 500 } });
+      const [two, three] = [await peers.start('n2'), await peers.start('n3')];
+      const { port } = parseEndpoint(two.address);
+      const first = await PortForward.to(parseEndpoint(three.address), '127.0.0.2', port);
+      first.isHung = fault === 'hangs';
+      onTestFinished(() => first.close());
+      const address = `${fakeDns().add(['127.0.0.2', '127.0.0.1'])}:${port}`;
+      await until('a request', () => {
+        one.transport.send(heartbeat(one, { id: 'n2', address }, 1));
+        return some(two.requests);
+      });
+      expect(three.requests).toEqual([]);
+    },
+  );
+
+  it('is reported with its lookup if that times out', async () => {
+    const one = await peers.start('n1', { settings: { rpcTimeoutMs: 50 } });
+    const host = fakeDns().add('silent');
+    await expect(one.transport.probe({ id: 'n2', address: `${host}:1` }, 1)).rejects.toThrow(
+      `the lookup of ${host} timed out`,
+    );
+  });
 });

@@ -11,6 +11,7 @@ import {
   isVerificationError,
 } from '../../../shared/net/certificate-validity.ts';
 import { type HostPort, parseHostPort } from '../../../shared/net/host-port.ts';
+import { dialOptions, resolver } from '../../../shared/net/resolver.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
@@ -163,16 +164,24 @@ async function withConnection<Result>(
   signal: AbortSignal,
   use: (socket: Socket) => Promise<Result>,
 ): Promise<Result> {
-  const socket = connect({ ...address, noDelay: true });
-  using _ = onAbort(signal, () => socket.destroy(new Error('connection timed out')));
+  const { host } = address;
+  const socket = connect({ ...dialOptions(address), noDelay: true });
+  using _ = onAbort(signal, () => {
+    const step = resolver.isUnresolved(host) ? `the lookup of ${host}` : 'connection';
+    socket.destroy(new Error(`${step} timed out`));
+  });
+  let ip: string | undefined;
   try {
     signal.throwIfAborted();
     await once(socket, 'connect');
+    ip = socket.remoteAddress;
     configureSocket(socket);
     await writeBytes(socket, Buffer.of(raftByte));
     return await use(socket);
   } catch (error) {
     socket.destroy();
+    // Node.js skips only the addresses that don't accept the connection, not those of a hung or wrong server.
+    resolver.demote(host, ip);
     throw error;
   }
 }

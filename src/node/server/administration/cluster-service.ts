@@ -5,6 +5,7 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
+import { resolver } from '../../../shared/net/resolver.ts';
 import { sum } from '../../../shared/sum.ts';
 import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { commit, version } from '../../../shared/version.ts';
@@ -209,6 +210,7 @@ function statusResponse(
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
     nodeVersion: process.version,
+    failedLookups: resolver.failures,
     uptimeMs: Math.round(uptimeMs),
     wallClockMs: unixTimeMs(),
     storeClockMs: node.timeMs,

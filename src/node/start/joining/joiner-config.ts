@@ -1,4 +1,3 @@
-import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
 import type { InvitationToken } from '../../../api/invitation-token.ts';
@@ -10,6 +9,7 @@ import {
   parseHostPort,
 } from '../../../shared/net/host-port.ts';
 import { listenOn } from '../../../shared/net/listen.ts';
+import { resolver } from '../../../shared/net/resolver.ts';
 import { type ConfigKeyName, securityKeys } from '../../config/config-keys.ts';
 import { locate } from '../../config/config-source.ts';
 import type { LoadedConfig } from '../../config/load-config.ts';
@@ -75,7 +75,7 @@ function resolveHosts({ addresses }: InvitationToken): Promise<string[]> {
   return Promise.all(
     addresses.map(async ({ host }) => {
       // A name that does not resolve is reported when it is dialed.
-      const found = await lookup(host, { all: true }).catch(() => []);
+      const found = await resolver.resolve(host).catch(() => []);
       return (found.find(({ family }) => family === 4) ?? found[0])?.address ?? host;
     }),
   );
