@@ -5,6 +5,7 @@ import { isUnderNohup } from '../supervisor/process/nohup.ts';
 import { detectClosedPipe } from './closed-pipe.ts';
 import { commandTable, folderCommandTable } from './command-table.ts';
 import { run } from './dispatch.ts';
+import { exitProcess } from './exit-process.ts';
 import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
 import { readEnvironment } from './framework/environment.ts';
 import { exitCodeOfSignal } from './framework/exit-codes.ts';
@@ -28,7 +29,7 @@ export async function start(): Promise<never> {
   if (!parsed.traits.isDaemon) await flushOutput(exit, abandoned);
   // Wait one event loop tick, because a failed write to stdout is reported asynchronously.
   if (exit === 0) await setImmediate();
-  process.exit(exit);
+  exitProcess(exit);
 }
 
 /** Waits for the output that did not fit in a pipe, because `process.exit` would discard it. */
@@ -39,7 +40,7 @@ async function flushOutput(exit: number, abandoned: AbortSignal): Promise<void> 
   const writes = pending.map((stream) => new Promise((resolve) => stream.write('', resolve)));
   await race(Promise.all(writes), abandoned);
   if (abandoned.aborted && process.stdout.writableLength > 0)
-    process.exit(exitCodeOfSignal(abandoned.reason));
+    exitProcess(exitCodeOfSignal(abandoned.reason));
 }
 
 /** Returns a signal that aborts `ms` after `signal`, with the same reason. */
@@ -60,7 +61,7 @@ function handleSignals(interruption: AbortController, parsing: Promise<ParsedCom
   let interruptedAt = Number.POSITIVE_INFINITY;
   const interrupt = (signal: NodeJS.Signals): void => {
     const sinceMs = performance.now() - interruptedAt;
-    if (sinceMs > limits.duplicateSignalMs) process.exit(exitCodeOfSignal(signal));
+    if (sinceMs > limits.duplicateSignalMs) exitProcess(exitCodeOfSignal(signal));
     if (interruption.signal.aborted) return;
     interruptedAt = performance.now();
     interruption.abort(signal);
@@ -94,9 +95,8 @@ function handleOutputErrors(
 ): void {
   // A closed pipe, as in `mokv list | head`, usually means that the reader has read enough. That is not so after
   // Ctrl-C, which also terminates the reader.
-  const {
-    onClosedPipe = () => process.exit(signal.aborted ? exitCodeOfSignal(signal.reason) : 0),
-  } = traits;
+  const { onClosedPipe = () => exitProcess(signal.aborted ? exitCodeOfSignal(signal.reason) : 0) } =
+    traits;
   // Treat EIO (a closed terminal) as SIGHUP without waiting for the real signal, so that a node running with a REPL
   // shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -124,5 +124,5 @@ function exitOnUncaughtError(
   process.emit('exit', exit);
   process.removeAllListeners('exit');
   stderr.write(text);
-  process.exit(exit);
+  exitProcess(exit);
 }

@@ -11,8 +11,8 @@ import { startChunks } from './load-chunks.ts';
 const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
-  // `process.exit` hangs if a thread is stuck in file I/O. To exit anyway, a node re-executes this binary with the exit
-  // code in argv[0] (src/cli/commands/serve/abandon-threads.ts).
+  // `process.exit` hangs if a thread is stuck in file I/O or a DNS lookup. To exit anyway, mokv re-executes this
+  // binary with the exit code in argv[0] (src/cli/exit-process.ts).
   const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
   if (exitCode !== undefined) process.exit(Number(exitCode));
   // Expose the addon loader to classic-level.cjs, which calls it instead of searching node_modules for the addon.

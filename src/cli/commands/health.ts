@@ -11,6 +11,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import { dialOptions } from '../../shared/net/resolver.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -133,7 +134,7 @@ async function probeOverHttp(addr: string, timeoutMs: number): Promise<NodeHealt
   const problemAt = async (path: string): Promise<string | null> => {
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        get({ ...at, path, signal, agent: false }, resolve).on('error', reject);
+        get({ ...dialOptions(at), path, signal, agent: false }, resolve).on('error', reject);
       });
       const reason = (await text(response)).trim();
       if (response.statusCode === 200) return null;

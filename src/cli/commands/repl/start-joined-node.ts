@@ -16,6 +16,7 @@ import {
   parseHostPort,
   withDefaultPort,
 } from '../../../shared/net/host-port.ts';
+import { dialOptions } from '../../../shared/net/resolver.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
@@ -118,7 +119,7 @@ const dialErrors: Readonly<Record<string, string>> = {
 };
 
 async function dial(member: HostPort, signal: AbortSignal): Promise<Seed> {
-  const socket = connect(member);
+  const socket = connect(dialOptions(member));
   try {
     await once(socket, 'connect', { signal });
     return { member, localHost: socket.localAddress ?? '127.0.0.1' };

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { childEnvironment } from '../../../shared/child-environment.ts';
+import { exitWithoutThreads, ownProgram } from '../../exit-process.ts';
 
 const limits = {
   /**
@@ -27,26 +27,21 @@ export function setStorageState(state: 'open' | 'closed'): void {
 export function abandonThreadsAtExit(): void {
   process.once('exit', (exitCode) => {
     const calls = process.getActiveResourcesInfo();
-    if (isStorageOpen || calls.some((name) => /^(FS|Close|Get\w+Info)Req/.test(name))) {
+    if (isStorageOpen || calls.some((name) => /^(FS|Close)Req/.test(name))) {
       abandonThreads(exitCode);
     }
   });
 }
 
 /**
- * Exits without waiting for threads. Node.js has no `_exit`, so this uses `process.execve` to become a process that
- * exits immediately with `exitCode`. If execve is unavailable, a child process sends SIGKILL instead. That is a last
+ * Exits without waiting for threads. If execve is unavailable, a child process sends SIGKILL instead. That is a last
  * resort, because it changes the exit code and does not work on a container's PID 1.
  */
 function abandonThreads(exitCode: number): void {
-  const env = childEnvironment({ NODE_OPTIONS: '' });
-  // Prefer /proc/self/exe, which is the running binary even if an upgrade has replaced the file.
-  const program = ['/proc/self/exe', process.execPath].find((path) => existsSync(path));
+  exitWithoutThreads(exitCode);
+  const program = ownProgram();
   if (program === undefined) return;
-  if ('execve' in process && typeof process.execve === 'function') {
-    // The single executable ignores Node.js flags and reads the exit code from argv[0] (src/cli/bundle/executable.ts).
-    process.execve(program, [`mokv-exit-${exitCode}`, '--eval', `process.exit(${exitCode})`], env);
-  }
+  const env = childEnvironment({ NODE_OPTIONS: '' });
   spawn(program, ['--eval', killerScript(exitCode)], { stdio: ['pipe', 'ignore', 'inherit'], env });
 }
 
