@@ -101,9 +101,8 @@ export class ClusterClient {
    * no leader.
    */
   async leaderStatus(call: CallOptions): Promise<Status> {
-    const status = await this.#status({ ofLeader: true }, call);
+    const status = await this.#calls.statusWithLeader(noLeaderError, call);
     if (status.role === 'leader') return status;
-    if (status.leaderId === '') throw noLeaderError(status);
     const ofLeader = await this.statusAt(status.leaderAddr, call);
     if (ofLeader.role === 'leader') return ofLeader;
     throw noLeaderError(ofLeader);

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { Method } from '../../api/services.ts';
+import { clusterService, type Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { validateOptions } from '../check-arguments.ts';
@@ -74,6 +74,30 @@ export class NodeCalls {
     } finally {
       if (at)
         this.#calls.trace(method.path, formatHostPort(this.addresses.of(at)), started, failure);
+    }
+  }
+
+  /** Returns the first status that names a leader. Rejects with `noLeader`'s error once every server was tried. */
+  async statusWithLeader(
+    noLeader: (status: mokv.v1.StatusResponse) => MokvError,
+    given: CallOptions,
+  ): Promise<mokv.v1.StatusResponse> {
+    const options = validateOptions('node', given);
+    const { status: method } = clusterService;
+    try {
+      return await this.#calls.run(
+        method,
+        callKinds.ledQuery,
+        options,
+        async (connection, call) => {
+          const status = await connection.unary(method, { ofLeader: true }, call);
+          this.addresses.update(status.servers);
+          if (status.leaderId === '' && status.role !== 'leader') throw noLeader(status);
+          return status;
+        },
+      );
+    } catch (error) {
+      throw errorForCaller(error, options.signal);
     }
   }
 

@@ -6,7 +6,8 @@ import {
   isValidityError,
   isVerificationError,
 } from '../../shared/net/certificate-validity.ts';
-import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
 import { unixTimeMs } from '../../shared/time/clocks.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
@@ -22,6 +23,8 @@ const wrongPortHint = "use the node's rpc-port (default: 8400), not its gossip o
 /** The `reason` metadata value for errors where the client and server are incompatible. */
 const incompatible = 'misfit';
 
+const unresolved = 'cannot resolve the host name';
+
 /** The CLI replaces this hint with one that shows where the address was configured. */
 export const unreachableHint = 'check that the node is running and the address is correct';
 
@@ -35,7 +38,7 @@ export function isIncompatible({ metadata }: MokvError): boolean {
  * connection because an HTTP/2 session does not expose its socket error.
  */
 export async function diagnoseConnection(
-  endpoint: HostPort,
+  endpoint: DialTarget,
   security: ClientSecurity,
 ): Promise<MokvError | undefined> {
   return security === 'insecure'
@@ -45,7 +48,7 @@ export async function diagnoseConnection(
 
 async function diagnosePlaintext(
   result: Outcome,
-  endpoint: HostPort,
+  endpoint: DialTarget,
 ): Promise<MokvError | undefined> {
   const address = formatHostPort(endpoint);
   switch (result.type) {
@@ -94,7 +97,7 @@ type TlsOutcome = Outcome & {
   readonly peerCertificate: Partial<PeerCertificate>;
 };
 
-async function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<TlsOutcome> {
+async function tryTls(endpoint: DialTarget, credentials: TlsSecurity): Promise<TlsOutcome> {
   let afterHandshake = false;
   let peerCertificate: TlsOutcome['peerCertificate'] = {};
   const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
@@ -112,7 +115,7 @@ async function tryTls(endpoint: HostPort, credentials: TlsSecurity): Promise<Tls
 
 async function explain(
   outcome: TlsOutcome,
-  endpoint: HostPort,
+  endpoint: DialTarget,
   credentials: TlsSecurity,
 ): Promise<MokvError | undefined> {
   const address = formatHostPort(endpoint);
@@ -193,10 +196,18 @@ function networkError(error: NodeJS.ErrnoException, address: string): MokvError 
       metadata: { refused: address },
     });
   }
-  if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
-    return unavailable(address, 'cannot resolve the host name', 'check the endpoint', error);
-  }
+  if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN')
+    return unresolvedError(address, error);
   return unavailable(address, error.message, 'check the endpoint and the network', error);
+}
+
+export function unresolvedError(address: string, cause?: unknown): MokvError {
+  return unavailable(address, unresolved, 'check the endpoint and DNS', cause);
+}
+
+/** Whether the call failed because a host name has no address, so that the server was never contacted. */
+export function isUnresolved({ message }: MokvError): boolean {
+  return message.endsWith(unresolved);
 }
 
 function connectionClosedError(address: string): MokvError {
@@ -286,15 +297,15 @@ const http2Preface = Buffer.concat([
 ]);
 
 /** Probes the server with plaintext HTTP/2. */
-function tryPlainText(endpoint: HostPort): Promise<Outcome> {
-  const socket = connect({ ...endpoint, noDelay: true });
+function tryPlainText(endpoint: DialTarget): Promise<Outcome> {
+  const socket = connect({ ...dialOptions(endpoint), noDelay: true });
   socket.once('connect', () => socket.write(http2Preface));
   return probe(socket, 'data');
 }
 
 /** Probes for TLS support, without sending a client certificate or verifying the server's. */
-async function isTlsServer({ host, port }: HostPort): Promise<boolean> {
-  const socket = connectTls({ host, port, rejectUnauthorized: false });
+async function isTlsServer(endpoint: DialTarget): Promise<boolean> {
+  const socket = connectTls({ ...dialOptions(endpoint), rejectUnauthorized: false });
   const result = await probe(socket, 'secureConnect');
   return result.type === 'failed' ? isAlert(result.error.code ?? '') : result.type === 'answered';
 }

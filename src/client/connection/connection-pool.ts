@@ -1,6 +1,7 @@
 import type { OutgoingHttpHeaders } from 'node:http2';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import type { DialTarget } from '../../shared/net/resolver.ts';
 import type { CallLimits } from './call-limits.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection, type Wait } from './connection.ts';
@@ -30,9 +31,9 @@ export class ConnectionPool {
   }
 
   /** Resolves when the connection is ready. If it rejects, nothing was sent. */
-  async open(endpoint: HostPort, call: CallLimits, wait?: Wait): Promise<Connection> {
+  async open(endpoint: DialTarget, call: CallLimits, wait?: Wait): Promise<Connection> {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
-    const address = formatHostPort(endpoint);
+    const address = targetKey(endpoint);
     if (!this.#connections.has(address) && this.#connections.size >= limits.connectionsMax)
       this.keepOnly(new Set([...this.#connections.keys()].slice(-limits.connectionsMax / 2)));
     const connection =
@@ -43,7 +44,7 @@ export class ConnectionPool {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
       if (!isDropped || call.signal?.aborted) throw cause;
       // The server moved or was removed while the call was waiting. Report UNAVAILABLE so that the call fails over.
-      throw new MokvError('UNAVAILABLE', `${address} is no longer a cluster member`, {
+      throw new MokvError('UNAVAILABLE', `${nameOf(address)} is no longer a cluster member`, {
         cause,
         metadata: { reason: droppedConnection },
       });
@@ -85,6 +86,18 @@ export class ConnectionPool {
     for (const connection of this.#connections.values()) connection.close();
     this.#connections.clear();
   }
+}
+
+/** Identifies a server within the client: host:port, followed by /ip for one specific address of a host name. */
+export function targetKey(target: DialTarget): string {
+  return target.ip === undefined
+    ? formatHostPort(target)
+    : `${formatHostPort(target)}/${target.ip}`;
+}
+
+/** Returns the host:port in a `targetKey`, which is all that users see. */
+export function nameOf(key: string): string {
+  return key.replace(/\/.*/, '');
 }
 
 /** The `reason` metadata value if `keepOnly` closed the connection that a call was waiting for. */

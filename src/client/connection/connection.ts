@@ -6,11 +6,12 @@ import { isFromMokvServer } from '../../api/status.ts';
 import { tokenInfoHeader } from '../../api/token-header.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import { type DialTarget, resolver } from '../../shared/net/resolver.ts';
 import { type AttemptControl, type CallLimits, pause, remainingMs } from './call-limits.ts';
 import { type FailedCall, malformedResponse } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
-import { diagnoseConnection } from './connection-failure.ts';
+import { diagnoseConnection, unresolvedError } from './connection-failure.ts';
 import type { ClientSecurity } from './credentials.ts';
 import type { Http2Session } from './http2-session.ts';
 import { type CallListener, MessageQueue, OpenCall } from './open-call.ts';
@@ -47,7 +48,7 @@ interface CallTarget {
  * errors (nothing was sent) from call errors (the request may have been sent).
  */
 export class Connection {
-  readonly #endpoint: HostPort;
+  readonly #endpoint: DialTarget;
   readonly #security: ClientSecurity;
   readonly #target: CallTarget;
   readonly #pin: ClusterPin;
@@ -63,7 +64,7 @@ export class Connection {
   #isMokv = false;
 
   constructor(
-    endpoint: HostPort,
+    endpoint: DialTarget,
     security: ClientSecurity,
     pin: ClusterPin,
     headers: OutgoingHttpHeaders = {},
@@ -187,8 +188,9 @@ export class Connection {
     return this.#open(method, { endsAt: Number.POSITIVE_INFINITY, control }, listener);
   }
 
-  /** Forces new calls to reconnect. In-flight calls continue. */
+  /** Forces new calls to reconnect, to another address if the host name has several. In-flight calls continue. */
   redial(): void {
+    this.#subchannel.session?.demote();
     this.#subchannel.retire();
   }
 
@@ -289,6 +291,7 @@ export class Connection {
   }
 
   #timeoutError(): MokvError {
+    if (resolver.isUnresolved(this.#endpoint.host)) return unresolvedError(this.address);
     const message = `cannot connect to ${this.address}: timed out`;
     return new MokvError('UNAVAILABLE', message, {
       hint: 'check the address and any firewall rules',
@@ -296,7 +299,7 @@ export class Connection {
   }
 }
 
-function buildTarget(endpoint: HostPort, security: ClientSecurity): CallTarget {
+function buildTarget(endpoint: DialTarget, security: ClientSecurity): CallTarget {
   if (security === 'insecure') return { scheme: 'http', authority: formatHostPort(endpoint) };
   const host = security.serverName ?? endpoint.host;
   return { scheme: 'https', authority: formatHostPort({ ...endpoint, host }) };

@@ -24,7 +24,7 @@ import {
 import { decodeText } from '../../shared/formats/text.ts';
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf, describeValidityError } from '../../shared/net/certificate-validity.ts';
-import type { HostPort } from '../../shared/net/host-port.ts';
+import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../shared/time/clocks.ts';
@@ -369,14 +369,13 @@ function readBytes(file: string, hint: string): Buffer {
  * either the host or the name shared by all mokv servers.
  */
 export function tlsOptions(
-  { host, port }: HostPort,
+  endpoint: DialTarget,
   { secureContext, serverName, token, files }: TlsSecurity,
 ): ConnectionOptions & { readonly noDelay: true } {
-  const name = serverName ?? host;
+  const name = serverName ?? endpoint.host;
   const acceptsSharedName = serverName === undefined && !(token && files.cacert === systemCa);
   return {
-    host,
-    port,
+    ...dialOptions(endpoint),
     noDelay: true,
     secureContext: secureContext(),
     ALPNProtocols: ['h2'],

@@ -6,7 +6,8 @@ import {
 } from 'node:http2';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContext } from 'node:tls';
-import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import { type DialTarget, dialOptions, resolver } from '../../shared/net/resolver.ts';
 import { connectionLostError } from './call-status.ts';
 import { type ClientSecurity, tlsOptions } from './credentials.ts';
 
@@ -72,18 +73,25 @@ export class Http2Session {
   readonly #watches = new Set<ClientHttp2Stream>();
   #silentMs = 0;
   #bytesRead = 0;
-  readonly #endpoint: HostPort;
+  /** Kept separately, because a closed socket has no address. */
+  #ip: string | undefined;
+  readonly #endpoint: DialTarget;
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
 
-  constructor(endpoint: HostPort, security: ClientSecurity, connectMs: number) {
+  constructor(endpoint: DialTarget, security: ClientSecurity, connectMs: number) {
     this.#endpoint = endpoint;
     const tls = security === 'insecure' ? undefined : tlsOptions(endpoint, security);
     this.secureContext = tls?.secureContext;
-    this.#socket = tls ? connectTls(tls) : connectPlain({ ...endpoint, noDelay: true });
+    this.#socket = tls
+      ? connectTls(tls)
+      : connectPlain({ ...dialOptions(endpoint), noDelay: true });
     // Destroy the socket on error. After a "certificate required" TLS alert, Node.js would otherwise wait forever for
     // the socket to flush.
     this.#socket.once('error', () => this.#socket.destroy());
+    this.#socket.once('connect', () => {
+      this.#ip = this.#socket.remoteAddress;
+    });
     this.#socket.unref();
     this.#session = connectHttp2(tls ? 'https://mokv' : 'http://mokv', {
       createConnection: () => this.#socket,
@@ -153,8 +161,14 @@ export class Http2Session {
    */
   markUnresponsive(): void {
     this.wasUnresponsive = true;
+    this.demote();
     if (this.#streams === 0) this.#destroy();
     this.retire();
+  }
+
+  /** Makes new sessions to this host name try its other addresses first. */
+  demote(): void {
+    resolver.demote(this.#endpoint.host, this.#ip);
   }
 
   #connect(connectMs: number): Promise<Attempt> {

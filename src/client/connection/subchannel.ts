@@ -1,5 +1,5 @@
 import type { ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
-import type { HostPort } from '../../shared/net/host-port.ts';
+import type { DialTarget } from '../../shared/net/resolver.ts';
 import type { ClientSecurity } from './credentials.ts';
 import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts';
 
@@ -10,8 +10,8 @@ const limits = {
    */
   connectMs: 10_000,
   /**
-   * While connecting, start another parallel attempt at this interval, in case a load balancer routed the earlier ones
-   * to a hung server. Earlier attempts keep running, because they may just be on a slow link.
+   * While connecting, start another parallel attempt at this interval, in case DNS or a load balancer routed the earlier
+   * ones to a hung server. Earlier attempts keep running, because they may just be on a slow link.
    */
   nextAttemptMs: 1000,
   attemptsMax: 5,
@@ -33,7 +33,7 @@ const limits = {
  * watches may use only half of that limit. Additional ones are opened on overflow sessions.
  */
 export class Subchannel {
-  readonly #endpoint: HostPort;
+  readonly #endpoint: DialTarget;
   readonly #security: ClientSecurity;
   #main: Http2Session | undefined;
   readonly #overflow = new Set<Http2Session>();
@@ -41,7 +41,7 @@ export class Subchannel {
   #connecting: Promise<Attempt> | undefined;
   #isClosed = false;
 
-  constructor(endpoint: HostPort, security: ClientSecurity) {
+  constructor(endpoint: DialTarget, security: ClientSecurity) {
     this.#endpoint = endpoint;
     this.#security = security;
   }
@@ -125,6 +125,7 @@ export class Subchannel {
     const { promise, resolve } = Promise.withResolvers<Attempt>();
     void first.attempt.then(resolve);
     const dialAgain = (): void => {
+      sessions.at(-1)?.demote();
       const next = new Http2Session(this.#endpoint, this.#security, limits.connectMs);
       if (sessions.push(next) < limits.attemptsMax)
         timer = setTimeout(dialAgain, limits.nextAttemptMs).unref();
@@ -137,6 +138,7 @@ export class Subchannel {
     let timer = setTimeout(dialAgain, limits.nextAttemptMs).unref();
     const attempt = await promise;
     clearTimeout(timer);
+    if (attempt === 'failed') first.demote();
     for (const session of sessions) if (session !== this.#main) session.retire();
     return attempt;
   }

@@ -8,6 +8,7 @@ import { clockFindings } from './findings/clocks.ts';
 import { clusterVersionFindings, configurationFindings } from './findings/configuration.ts';
 import { contentsFindings } from './findings/contents.ts';
 import { gossipFindings } from './findings/gossip.ts';
+import { lookupFindings } from './findings/lookups.ts';
 import { memberFindings, quorumFindings } from './findings/replication.ts';
 import { rotationFindings } from './findings/rotation.ts';
 import { isVoter, memberRecords } from './members.ts';
@@ -19,6 +20,7 @@ const rules = [
   clusterVersionFindings,
   alarmFindings,
   memberFindings,
+  lookupFindings,
   quorumFindings,
   gossipFindings,
   configurationFindings,

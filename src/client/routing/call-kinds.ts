@@ -34,6 +34,8 @@ export interface CallKind {
   readonly isResumable?: true;
   /** Whether the stream's timeout excludes the time that its consumer takes. */
   readonly isListing?: true;
+  /** Whether the call fails once every server has been tried and none has a leader, instead of waiting for one. */
+  readonly skipsElections?: true;
   /** Converts the failure of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }
@@ -49,6 +51,8 @@ export const callKinds = {
   import: { prefers: 'leader', repeat: 'never', errorOf: toImportError },
   /** Other reads, such as node status. */
   query: { prefers: 'any', repeat: 'always', errorOf: toReadError },
+  /** A query for any node that has a leader. */
+  ledQuery: { prefers: 'any', repeat: 'always', skipsElections: true, errorOf: toReadError },
   leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: toReadError },
   /** Changes to a node or the cluster. */
   change: { prefers: 'any', repeat: 'never', errorOf: toChangeError },

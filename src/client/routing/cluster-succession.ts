@@ -1,12 +1,12 @@
 import { kvService } from '../../api/services.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
-import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { toCallError, toReadError } from './call-errors.ts';
 import type { RememberedMembers } from './remembered-members.ts';
+import type { ServerTable } from './server-table.ts';
 
 const limits = {
   /** How long the endpoints get to show that the pinned cluster is still running. */
@@ -35,18 +35,18 @@ export interface PinSource {
  * cluster never moves, because it may depend on writes, locks or revisions that the recovery lost.
  */
 export class ClusterSuccession {
-  readonly #endpoints: readonly HostPort[];
+  readonly #table: ServerTable;
   readonly #connections: ConnectionPool;
   readonly #options: PinOptions & PinSource;
   readonly #remembered: RememberedMembers | undefined;
 
   constructor(
-    endpoints: readonly HostPort[],
+    table: ServerTable,
     connections: ConnectionPool,
     options: PinOptions & PinSource,
     remembered: RememberedMembers | undefined,
   ) {
-    this.#endpoints = endpoints;
+    this.#table = table;
     this.#connections = connections;
     this.#options = options;
     this.#remembered = remembered;
@@ -105,7 +105,7 @@ export class ClusterSuccession {
     // The search confirms the pin itself if it finds a leader.
     const search = this.#remembered?.search({ endsAt, signal });
     const answers = await Promise.allSettled(
-      this.#endpoints.map(async (endpoint) => {
+      this.#table.seeds.map(async (endpoint) => {
         const connection = await this.#connections.open(endpoint, call);
         const { clusterId, servers } = await connection.unary(kvService.getServers, {}, call);
         return clusterId === id && servers.some(({ isLeader }) => isLeader);

@@ -3,7 +3,7 @@ import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
-import { isIncompatible } from '../connection/connection-failure.ts';
+import { isIncompatible, isUnresolved } from '../connection/connection-failure.ts';
 import { optionNames } from '../option-names.ts';
 import { isDefinitiveResponse } from './call-errors.ts';
 
@@ -48,9 +48,28 @@ export class Route {
    * belong to the wrong cluster, the call fails without another pass.
    */
   #hasOwnServer = false;
+  /** The servers on which an attempt of this call has failed. */
+  #failed: Set<string> | undefined;
 
-  constructor(options: RouteOptions) {
+  /** `previous` is the route that this one replaces, if the call starts over. */
+  constructor(options: RouteOptions, previous?: Route) {
     this.#options = options;
+    if (previous) this.#failed = previous.#failed;
+  }
+
+  markFailed(address: string): void {
+    this.#failed = (this.#failed ?? new Set<string>()).add(address);
+  }
+
+  /** Replaces NO_LEADER's hint, which suggests `data recover`, if a server that was not contacted may have a quorum. */
+  withSafeHint(failure: MokvError): MokvError {
+    const { code, message, metadata, cause } = failure;
+    if (code !== 'NO_LEADER') return failure;
+    const hasTriedAll = this.#options.order().every((address) => this.#failed?.has(address));
+    if (hasTriedAll && ![...this.#failures.values()].some(isUnresolved)) return failure;
+    const hint =
+      "not every server could be tried, and this one may only be cut off; run 'mokv doctor'";
+    return new MokvError(code, message, { hint, metadata, cause });
   }
 
   /**
@@ -119,7 +138,7 @@ export class Route {
         cause: this.#leaderFailure,
       });
     }
-    if (response !== undefined) return response;
+    if (response !== undefined) return this.withSafeHint(response);
     if (first === undefined) return new MokvError('USAGE', 'no endpoints to connect to');
     if (others.length === 0) return first;
     const reasons = joinMessages(failures);

@@ -3,6 +3,7 @@ import type { Method } from '../../api/services.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import type { DialTarget } from '../../shared/net/resolver.ts';
 import {
   type CallLimits,
   callTimeoutMs,
@@ -15,7 +16,7 @@ import {
 import { clientHeaders, type Introduction } from '../connection/client-headers.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
-import { ConnectionPool } from '../connection/connection-pool.ts';
+import { ConnectionPool, nameOf } from '../connection/connection-pool.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
 import type { CallOptions } from '../kv-api.ts';
 import {
@@ -124,7 +125,7 @@ export class RoutedCalls {
         : new RememberedMembers(options.membersFile, security, this.#table, this.#connections.pin);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state, remembered);
     this.#stalls = new StallMonitor(this.#table, this.#connections, this.#discovery);
-    this.#succession = new ClusterSuccession(endpoints, this.#connections, options, remembered);
+    this.#succession = new ClusterSuccession(this.#table, this.#connections, options, remembered);
     this.#options = options;
     setMaxListeners(0, this.#closing.signal);
   }
@@ -212,8 +213,8 @@ export class RoutedCalls {
     try {
       this.#options.trace?.({
         method,
-        server,
-        nodeId: this.#table.idOf(server),
+        server: nameOf(server),
+        nodeId: this.#table.idOf(nameOf(server)),
         ms: performance.now() - started,
         failure,
       });
@@ -305,7 +306,7 @@ export class RoutedCalls {
 
   async #nextPass(failover: FailoverState, pauseMs: number): Promise<Step> {
     const { kind, call, options, route, sinceMs } = failover;
-    if (kind.isWatch) throw route.summary();
+    if (kind.isWatch || (kind.skipsElections && route.hasResponse)) throw route.summary();
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (
       performance.now() + pauseMs + failoverLimits.passMs >
@@ -322,16 +323,18 @@ export class RoutedCalls {
   #stepAfter(failover: FailoverState, attempt: FailedAttempt): Step {
     const { kind, call } = failover;
     const { control, ms, failure } = attempt;
+    failover.route.markFailed(control.address);
     if (this.#shouldGiveUp(call, kind, failure)) {
       if (isLessInformative(attempt, failover)) throw timeoutError(failover);
-      throw control.session === undefined ? failover.route.withEarlierFailures(failure) : failure;
+      const { route } = failover;
+      throw control.session ? route.withSafeHint(failure) : route.withEarlierFailures(failure);
     }
     const attemptTimeout = this.#retryableTimeout(control.address, kind, failure);
     failover.hasTimedOut ||= attemptTimeout !== undefined;
     // An attempt that ran for a while before failing counts as progress, so reset the list of tried servers and the
     // idle timeout.
     if (ms > failoverLimits.attemptMs && attemptTimeout === undefined && !kind.isWatch) {
-      failover.route = this.#route(kind);
+      failover.route = this.#route(kind, failover.route);
       failover.sinceMs = performance.now();
     }
     const step = failover.route.next(attemptTimeout ?? failure);
@@ -351,6 +354,7 @@ export class RoutedCalls {
       this.#stalls.begin(control);
       const { endsAt, signal } = call;
       const endpoint = this.#endpointOf(address);
+      if (this.lastFailure || !this.#table.wasReached) this.#discovery.resolveSeed(address);
       const connection = await this.#connections.open(endpoint, { endsAt, signal, control }, wait);
       control.session = connection.session;
       control.mayHaveEffect = true;
@@ -389,16 +393,16 @@ export class RoutedCalls {
   }
 
   /**
-   * Reconnects if the client has only one open connection. Its address may belong to a load balancer, which could route
-   * the new connection to a healthy server.
+   * Reconnects if all open connections are to one endpoint. It may belong to a load balancer, which could route a
+   * new connection to a healthy server.
    */
   #redial(): void {
     const [only, ...others] = this.#connections.readyConnections;
-    if (only?.session === undefined || others.length > 0) return;
+    if (only?.session === undefined || others.some((one) => one.address !== only.address)) return;
     const ageMs = backoffMs(limits.redial, this.#redials);
     if (performance.now() - only.session.startedMs < ageMs) return;
     this.#redials += 1;
-    only.redial();
+    for (const connection of [only, ...others]) connection.redial();
   }
 
   #shouldGiveUp(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
@@ -442,10 +446,10 @@ export class RoutedCalls {
     // Start discovery to find another server for the watch. A server that is too far behind to serve the watch can
     // still list the other servers.
     if (this.#table.wasReached) this.#discovery.start();
-    if (this.#connections.readyConnections[0]?.address === address) this.#redial();
+    if (this.#connections.readyConnections[0]?.address === nameOf(address)) this.#redial();
   }
 
-  #route({ prefers }: CallKind): Route {
+  #route({ prefers }: CallKind, previous?: Route): Route {
     const order = (): readonly string[] => {
       const servers = this.#table.servers((address) => this.#connections.inFlight(address));
       const addresses = serversInOrder(prefers, servers, this.#table.lastResponder, Math.random);
@@ -455,15 +459,18 @@ export class RoutedCalls {
       if (servers.some((one) => one.address === first && one.isBackingOff)) return addresses;
       return [first, ...addresses.filter((address) => address !== first)];
     };
-    return new Route({
-      order,
-      wasReached: () => this.#table.wasReached,
-      failFast: this.#options.failFast ?? false,
-      random: Math.random,
-    });
+    return new Route(
+      {
+        order,
+        wasReached: () => this.#table.wasReached,
+        failFast: this.#options.failFast ?? false,
+        random: Math.random,
+      },
+      previous,
+    );
   }
 
-  #endpointOf(address: string): HostPort {
+  #endpointOf(address: string): DialTarget {
     const endpoint = this.#table.endpointOf(address) ?? parseHostPort(address);
     if (endpoint !== undefined) return endpoint;
     throw new MokvError('UNAVAILABLE', `a server reported an invalid leader address "${address}"`);

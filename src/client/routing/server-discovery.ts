@@ -1,6 +1,7 @@
 import { kvService } from '../../api/services.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { RepeatedTask } from '../../shared/async/repeated-task.ts';
+import { resolver } from '../../shared/net/resolver.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { toCallError, toReadError } from './call-errors.ts';
@@ -20,6 +21,8 @@ const limits = {
   /** Minimum interval between queries, no matter how many calls fail. */
   pauseMs: 200,
   queryTimeoutMs: 1000,
+  /** Minimum interval between lookups of a seed's host name that failing calls cause. */
+  lookupMs: 1000,
 } as const;
 
 /**
@@ -62,6 +65,17 @@ export class ServerDiscovery {
     if (this.#isStarted) this.#queries.runSoon();
   }
 
+  /** Updates the addresses of a seed's host name in the background. Shares its lookup with a connection attempt. */
+  resolveSeed(address: string): void {
+    const seed = this.#table.isSeed(address) ? this.#table.endpointOf(address) : undefined;
+    if (seed === undefined) return;
+    resolver.resolve(seed.host, { maxAgeMs: limits.lookupMs }).then(
+      (found) => this.#table.setAddresses(seed, found),
+      // The connection attempt reports the failure.
+      () => undefined,
+    );
+  }
+
   /**
    * Fetches one server's list and applies it. Resolves with an empty list if the server rejects the query, or undefined
    * if it does not respond.
@@ -95,7 +109,7 @@ export class ServerDiscovery {
       hasLeader ||= servers.some(({ isLeader }) => isLeader);
       if (this.#table.list(servers)) hasNew = true;
     };
-    await Promise.all(this.#table.addresses.map(query));
+    await Promise.all(this.#table.polled.map(query));
     if (this.#isClosed) return limits.everyMs;
     this.#connections.keepOnly(new Set(this.#table.addresses));
     const { reachesLeader } = this.#table;

@@ -1,7 +1,9 @@
 import type { api } from '../../api/gen/messages.js';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
+import type { Addresses, DialTarget } from '../../shared/net/resolver.ts';
 import type { Random } from '../../shared/random.ts';
+import { nameOf, targetKey } from '../connection/connection-pool.ts';
 import type { PreferredServer } from './call-kinds.ts';
 
 const limits = {
@@ -47,7 +49,7 @@ export function toListedServers({ servers }: api.GetServersResponse): ListedServ
 
 interface ServerState {
   id?: string | undefined;
-  readonly endpoint: HostPort;
+  readonly endpoint: DialTarget;
   isListed: boolean;
   isReached: boolean;
   failures: number;
@@ -57,15 +59,17 @@ interface ServerState {
 }
 
 /**
- * Tracks the cluster's servers: the configured seeds and the most recently discovered members. `now` returns the time
- * in milliseconds.
+ * Tracks the cluster's servers by `targetKey`: the configured seeds, the addresses of their host names and the most
+ * recently discovered members. `now` returns the time in milliseconds.
  */
 export class ServerTable {
   /** The address (host:port) of the server that responded most recently. */
   lastResponder: string | undefined;
   /** Whether any server has ever been reached, which confirms that the addresses and certificates are correct. */
   wasReached = false;
-  readonly #seeds: ReadonlySet<string>;
+  readonly #seeds: Set<string>;
+  /** The seeds that are a host's only IPv4 or IPv6 address. A single dual-stack server has two. */
+  readonly #aliases = new Set<string>();
   readonly #servers = new Map<string, ServerState>();
   readonly #now: () => number;
   #leader: string | undefined;
@@ -76,8 +80,19 @@ export class ServerTable {
     this.#seeds = new Set(this.#servers.keys());
   }
 
+  /** The number of servers that are worth abandoning an attempt for. */
   get size(): number {
-    return this.#servers.size;
+    return this.#servers.size - this.#aliases.size;
+  }
+
+  get seeds(): DialTarget[] {
+    return [...this.#seeds].flatMap((key) => this.endpointOf(key) ?? []);
+  }
+
+  /** The servers to poll. To save connections, omits a host name's unused addresses while the name itself responds. */
+  get polled(): string[] {
+    const isReached = (key: string) => this.#servers.get(key)?.isReached;
+    return this.addresses.filter((key) => isReached(key) || !isReached(nameOf(key)));
   }
 
   get addresses(): string[] {
@@ -128,7 +143,7 @@ export class ServerTable {
     return this.#servers.get(address)?.rttMs ?? 0;
   }
 
-  endpointOf(address: string): HostPort | undefined {
+  endpointOf(address: string): DialTarget | undefined {
     return this.#servers.get(address)?.endpoint;
   }
 
@@ -156,6 +171,25 @@ export class ServerTable {
       if (!this.#seeds.has(address) && address !== this.#leader) this.#servers.delete(address);
     }
     return hasNew;
+  }
+
+  /** If a seed's host name has several addresses, makes each of them a seed, replacing the name's previous ones. */
+  setAddresses({ host, port }: HostPort, found: Addresses): void {
+    const stale = new Set(
+      this.seeds.filter((one) => one.ip && one.host === host && one.port === port).map(targetKey),
+    );
+    // Add the first address last, because the connection to the name itself tries it first.
+    for (const { address, family } of found.length > 1
+      ? found.slice(0, limits.serversMax).toReversed()
+      : []) {
+      const key = targetKey(this.#add({ host, port, ip: address }).endpoint);
+      stale.delete(key);
+      this.#seeds.add(key);
+      if (found.filter((one) => one.family === family).length > 1) this.#aliases.delete(key);
+      else this.#aliases.add(key);
+    }
+    for (const key of stale)
+      for (const keys of [this.#servers, this.#seeds, this.#aliases]) keys.delete(key);
   }
 
   /** Records the leader address from a follower's redirect. */
@@ -210,8 +244,8 @@ export class ServerTable {
     state.rttMs = before + (rttMs - before) * rttWeight;
   }
 
-  #add(endpoint: HostPort): ServerState {
-    const address = formatHostPort(endpoint);
+  #add(endpoint: DialTarget): ServerState {
+    const address = targetKey(endpoint);
     const known = this.#servers.get(address);
     if (known !== undefined) return known;
     const state = {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import type { AttemptControl, CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
-import type { ConnectionPool } from '../connection/connection-pool.ts';
+import { type ConnectionPool, nameOf } from '../connection/connection-pool.ts';
 import type { CallKind } from './call-kinds.ts';
 import type { ServerDiscovery } from './server-discovery.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
@@ -75,7 +75,7 @@ export class StallMonitor {
   /** @throws UNAVAILABLE if the server was just declared unresponsive and has sent nothing since. */
   begin(attempt: MonitoredAttempt): void {
     if (this.#probes.get(attempt.address)?.isUnresponsive) {
-      throw new MokvError('UNAVAILABLE', `${attempt.address} is not responding`);
+      throw new MokvError('UNAVAILABLE', `${nameOf(attempt.address)} is not responding`);
     }
     this.#add(attempt);
   }
@@ -124,7 +124,8 @@ export class StallMonitor {
     // would use the new session, which a load balancer may route to a different server.
     const isOrphaned =
       session?.state === 'retired' && isDead({ silentMs: idleMs, rttMs, sentBytes });
-    if (isOrphaned && this.#canFailOver(attempt)) attempt.abandon?.(`${address} is not responding`);
+    if (isOrphaned && this.#canFailOver(attempt))
+      attempt.abandon?.(`${nameOf(address)} is not responding`);
     else if (idleMs >= limits.stallMs + 2 * rttMs && !this.#probes.has(address)) {
       void this.#probe(address);
     }
@@ -196,7 +197,7 @@ export class StallMonitor {
     if (verdict === 'wait') return;
     if (verdict === 'dead') this.#connections.get(address)?.markUnresponsive();
     const isDeposed = verdict === 'deposed';
-    const reason = `${address} ${isDeposed ? 'is not the leader' : 'is not responding'}`;
+    const reason = `${nameOf(address)} ${isDeposed ? 'is not the leader' : 'is not responding'}`;
     for (const attempt of isDeposed ? attempts.filter(needsLeader) : attempts) {
       if (this.#canFailOver(attempt)) attempt.abandon?.(reason);
     }

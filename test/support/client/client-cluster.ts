@@ -15,7 +15,7 @@ export interface ClientCluster {
   /** Creates a client for the given servers (default: the first). It is closed after the test. */
   client(seeds?: readonly number[], options?: ClientOptions): KvClient;
   /** Like `client`, but connects through the given address. */
-  clientAt(address: string): KvClient;
+  clientAt(address: string, options?: ClientOptions): KvClient;
 }
 
 /** Starts a FakeCluster for each test in the file and provides clients for it. Uses a stall-proof clock. */
@@ -60,6 +60,6 @@ export function clusterForEachTest(count: number): ClientCluster {
         seeds.map((index) => cluster.server(index).endpoint),
         options,
       ),
-    clientAt: (address) => open([address], {}),
+    clientAt: (address, options = {}) => open([address], options),
   };
 }

@@ -1,6 +1,7 @@
 import { faultTolerantVotersMin } from '../../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
+import { isUnresolved } from '../../connection/connection-failure.ts';
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type MemberDetails } from '../members.ts';
@@ -280,6 +281,13 @@ function contactText(facts: HealthContext): string | undefined {
   return `${inContact - cutOff} of ${count(voters, 'voter')} in contact as seen by ${facts.pool?.nodeId}`;
 }
 
+/** Whether the member's host name does not resolve, either for this client or for the node that reported the status. */
+function hasNoAddress({ status, failures }: HealthContext, { id, addr }: MemberDetails): boolean {
+  const failure = failures?.get(id);
+  if (failure && isUnresolved(failure)) return true;
+  return status.failedLookups.some(({ host }) => addr?.startsWith(`${host}:`));
+}
+
 function noLeaderFix(facts: HealthContext): string {
   if (facts.quorum.failureTolerance >= 0) {
     const cutOff = cutOffMembers(facts);
@@ -288,6 +296,9 @@ function noLeaderFix(facts: HealthContext): string {
   }
   // Advise restarting the missing voters with their data, because a voter with an empty disk cannot vote.
   const missing = unhealthyVoters(facts);
+  const unresolved = idsOf(missing.filter((member) => hasNoAddress(facts, member)));
+  if (unresolved.length > 0)
+    return `fix the DNS lookups for ${unresolved.join(', ')}, which may still be running; only if the machines are permanently lost, see docs/running/recovery.md`;
   const down = idsOf(missing.filter(({ state }) => state === 'unreachable'));
   const start =
     down.length > 0

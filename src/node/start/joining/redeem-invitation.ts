@@ -104,6 +104,7 @@ export class Redeemer {
       this.mayBeRedeemed ||= isSent && !isRefused && !isNotLeaderError(failure);
       if (code === 'CANCELLED') throw failure;
       if (isSent && isRefused) throw asConfigError(failure);
+      connection.redial();
       return failure;
     } finally {
       connection.close();

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { mokv } from '../../../api/gen/messages.js';
+import { unresolvedError } from '../../connection/connection-failure.ts';
+import { assess } from '../assess.ts';
+import type { Observations } from '../finding.ts';
+
+/** Assesses a cluster in which only n1 responds, and cannot resolve `hosts`. */
+function findingsWith(hosts: readonly string[], observed: Partial<Observations> = {}) {
+  const status = mokv.v1.StatusResponse.create({
+    nodeId: 'n1',
+    role: 'candidate',
+    servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}.test:1`, voter: true })),
+    failedLookups: hosts.map((host) => ({ host, reason: 'timed out' })),
+  });
+  const nodes = new Map([['n1', status]]);
+  return assess({ status, pool: undefined, nodes, now: 0, ...observed }).findings;
+}
+
+it("warns about a member's name, and only notes any other", () => {
+  const findings = findingsWith(['seed.test', 'n2.test']);
+  expect(findings.filter(({ code }) => code === 'lookup-failing')).toMatchObject([
+    { severity: 'warning', what: 'the DNS lookup of n2.test fails on n1' },
+    { severity: 'notice', what: 'the DNS lookup of seed.test fails on n1' },
+  ]);
+});
+
+it("does not suggest data recover while a missing voter's name does not resolve", () => {
+  const failures = new Map([['n2', unresolvedError('n2.test:1')]]);
+  const fixes = [findingsWith([]), findingsWith(['n2.test']), findingsWith([], { failures })].map(
+    (findings) => findings.some(({ fix }) => fix.includes('data recover')),
+  );
+  expect(fixes).toEqual([true, false, false]);
+});
