@@ -3,6 +3,7 @@ import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
 import { absentMember, clusterVersionError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { remainingMs, withSharedDeadline } from '../connection/call-limits.ts';
 import type { ClusterView } from '../health/cluster-view.ts';
@@ -105,7 +106,8 @@ export class ClusterClient {
     if (status.role === 'leader') return status;
     const ofLeader = await this.statusAt(status.leaderAddr, call);
     if (ofLeader.role === 'leader') return ofLeader;
-    throw noLeaderError(ofLeader);
+    // The leadership has just changed, which is no sign of a lost quorum.
+    throw wrapError(noLeaderError(ofLeader), { hint: 'retry in a second' });
   }
 
   /**

@@ -10,8 +10,8 @@ const limits = {
    */
   connectMs: 10_000,
   /**
-   * While connecting, start another parallel attempt at this interval, in case DNS or a load balancer routed the earlier
-   * ones to a hung server. Earlier attempts keep running, because they may just be on a slow link.
+   * While connecting, start another parallel attempt at this interval, in case DNS or a load balancer routed the
+   * earlier ones to a hung server. Earlier attempts keep running, because they may just be on a slow link.
    */
   nextAttemptMs: 1000,
   attemptsMax: 5,

@@ -179,9 +179,8 @@ export class ServerTable {
       this.seeds.filter((one) => one.ip && one.host === host && one.port === port).map(targetKey),
     );
     // Add the first address last, because the connection to the name itself tries it first.
-    for (const { address, family } of found.length > 1
-      ? found.slice(0, limits.serversMax).toReversed()
-      : []) {
+    const added = found.length > 1 ? found.slice(0, limits.serversMax).toReversed() : [];
+    for (const { address, family } of added) {
       const key = targetKey(this.#add({ host, port, ip: address }).endpoint);
       stale.delete(key);
       this.#seeds.add(key);
