@@ -79,7 +79,11 @@ describe.runIf(hasLab).concurrent('a cluster with host names', () => {
   });
 
   it('elects a leader and shuts down while DNS is down', async (context) => {
-    const { succeeds, publish, node, leader, follower } = await createMachine(context);
+    const { succeeds, publish, start, node, leader, follower } = await createMachine(context);
+    // The followers may still be connected to each other from the first election.
+    await node(follower).end('SIGKILL');
+    await start(follower);
+    await succeeds(`-e ${ipOf(follower)} wait --ready --timeout 60s`);
     // Nothing shows when a node has resolved its peers, which it does within a second.
     await delay(2000);
     await publish();
