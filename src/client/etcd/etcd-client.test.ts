@@ -1,12 +1,15 @@
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../../test/support/free-port.ts';
+import { PortForward } from '../../../test/support/processes/port-forward.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { method } from '../../api/services.ts';
+import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
 
 stallProofClockForFile();
@@ -91,4 +94,16 @@ it('cancels a call when it is interrupted', async () => {
   await expect(read([endpoint], { signal: interruption.signal })).rejects.toMatchObject({
     code: 'CANCELLED',
   });
+});
+
+it("uses a name's second address if the first one hangs", async () => {
+  const { port } = parseEndpoint(await serve((stream) => stream.end(responseOf(1))));
+  const first = await PortForward.to({ host: '127.0.0.1', port }, '127.0.0.2', port);
+  first.isHung = true;
+  onTestFinished(() => first.close());
+  // grpc-js has its own resolver.
+  const found = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
+  const lookup = vi.spyOn(dns.promises, 'lookup').mockResolvedValue(found as never);
+  onTestFinished(() => lookup.mockRestore());
+  expect((await read([`etcd.test:${port}`])).kvs).toHaveLength(1);
 });
