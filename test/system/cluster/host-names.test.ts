@@ -10,9 +10,8 @@ import { mokv, NodeProcess } from '../../support/processes/mokv-process.ts';
 import { NetworkLab } from '../../support/processes/network-lab.ts';
 
 const hasLab = await NetworkLab.isAvailable('the tests of host names');
-/** Each lookup of an unlisted name takes 30 s, so anything faster did not wait for one. */
-const resolvConf = 'nameserver 127.0.0.1\noptions timeout:30 attempts:1\n';
-const promptMs = 20_000;
+/** Each lookup of an unlisted name takes over 5 minutes, so a test that waits for one times out. */
+const resolvConf = `${'nameserver 127.0.0.1\n'.repeat(3)}options timeout:30 attempts:5\n`;
 const ipOf = (n: number): string => `127.0.0.1${n}`;
 
 /** A machine with its own /etc/hosts and a name server that never responds. Node nN advertises the name nN.test. */
@@ -75,7 +74,7 @@ describe.runIf(hasLab).concurrent('a cluster with host names', () => {
     await until(finding, async () => (await run('doctor')).stdout.includes(finding) || undefined);
     await succeeds(`member remove n${follower} --yes`);
     await start(4);
-    await succeeds(`wait --nodes 3 --timeout ${promptMs}ms`);
+    await succeeds('wait --nodes 3 --timeout 60s');
   });
 
   it('elects a leader and shuts down while DNS is down', async (context) => {
@@ -88,17 +87,14 @@ describe.runIf(hasLab).concurrent('a cluster with host names', () => {
     await delay(2000);
     await publish();
     await node(leader).end('SIGKILL');
-    await succeeds(`set a 1 --timeout ${promptMs}ms`);
-    const startedMs = performance.now();
+    await succeeds('set a 1 --timeout 60s');
     context.expect(await node(follower).end('SIGTERM')).toBe(0);
-    if ('execve' in process) context.expect(performance.now() - startedMs).toBeLessThan(promptMs);
   });
 
   it('serves a client whose name is silent, or has a frozen first address', async (context) => {
     const { run, succeeds, node } = await createMachine(context);
     const value = 'v'.repeat(100_000);
     await succeeds(`set a ${value}`);
-    const startedMs = performance.now();
     const [found, failed] = await Promise.all([
       // The next command on the same pipe must find it in blocking mode.
       run(
@@ -114,8 +110,7 @@ describe.runIf(hasLab).concurrent('a cluster with host names', () => {
     context
       .expect(failed)
       .toMatchObject({ code: 6, stderr: context.expect.stringContaining('cannot resolve') });
-    if ('execve' in process) context.expect(performance.now() - startedMs).toBeLessThan(promptMs);
     node(1).signal('SIGSTOP');
-    await succeeds(`-e all.test set a 2 --timeout ${promptMs}ms`);
+    await succeeds('-e all.test set a 2 --timeout 60s');
   });
 });
