@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { describe, it, type TestContext } from 'vitest';
 import { until } from '../../support/poll.ts';
 import { mokv, NodeProcess } from '../../support/processes/mokv-process.ts';
@@ -83,8 +82,10 @@ describe.runIf(hasLab).concurrent('a cluster with host names', () => {
     await node(follower).end('SIGKILL');
     await start(follower);
     await succeeds(`-e ${ipOf(follower)} wait --ready --timeout 60s`);
-    // Nothing shows when a node has resolved its peers, which it does within a second.
-    await delay(2000);
+    await until('two rounds of lookups, which run every second', async () => {
+      const status = JSON.parse(await succeeds(`-e ${ipOf(follower)} status -o json`));
+      return status.node.uptime_ms > 2500 || undefined;
+    });
     await publish();
     await node(leader).end('SIGKILL');
     await succeeds('set a 1 --timeout 60s');
