@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { contactMsMax, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { type CallLimits, withSharedDeadline } from '../connection/call-limits.ts';
 import { droppedConnection } from '../connection/connection-pool.ts';
 import {

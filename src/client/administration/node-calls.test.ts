@@ -1,6 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { clusterService } from '../../api/services.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
-import { NodeAddresses } from './node-calls.ts';
+import { droppedConnection } from '../connection/connection-pool.ts';
+import { callKinds } from '../routing/call-kinds.ts';
+import { RoutedCalls } from '../routing/routed-calls.ts';
+import { NodeAddresses, NodeCalls } from './node-calls.ts';
 
 it('maps nodes to client addresses, unless several share an address', () => {
   const addresses = new NodeAddresses([parseEndpoint('c:1')]);
@@ -20,4 +25,16 @@ it('maps nodes to client addresses, unless several share an address', () => {
     'd:1',
     'e:1',
   ]);
+});
+
+it('says that the connection to a discovered node was dropped, so that callers can retry', async () => {
+  const endpoints = [parseEndpoint('a:1')];
+  const routed = new RoutedCalls(endpoints, 'insecure');
+  const metadata = { reason: droppedConnection };
+  vi.spyOn(routed, 'open').mockRejectedValue(new MokvError('UNAVAILABLE', 'gone', { metadata }));
+  const calls = new NodeCalls(routed, endpoints);
+  const status = calls.unary(clusterService.status, {}, callKinds.query, {
+    at: parseEndpoint('b:1'),
+  });
+  await expect(status).rejects.toMatchObject({ metadata });
 });

@@ -13,6 +13,7 @@ import { FailedCall } from '../connection/call-status.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
+import { droppedConnection } from '../connection/connection-pool.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { errorForCaller, toCallError, toReadError } from '../routing/call-errors.ts';
@@ -186,7 +187,8 @@ export class NodeCalls {
  */
 function withDirectConnectionHint(error: unknown): unknown {
   if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;
-  if (isIncompatible(error) || isWrongCluster(error)) return error;
+  const isDropped = error.metadata.reason === droppedConnection;
+  if (isDropped || isIncompatible(error) || isWrongCluster(error)) return error;
   return new MokvError(error.code, error.message, {
     hint:
       'this call needs a direct connection to the node and cannot be forwarded; ' +
