@@ -11,7 +11,7 @@ import {
   tlsPemsOf,
 } from '../shared/formats/pem.ts';
 import { buildCaBundle, lacksRoot } from '../shared/net/ca-bundle.ts';
-import { unixTimeMs } from '../shared/time/clocks.ts';
+import { unixTimeMs } from '../shared/time/unix-time.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
 

@@ -1,4 +1,4 @@
-import { unixTimeMs } from '../shared/time/clocks.ts';
+import { unixTimeMs } from '../shared/time/unix-time.ts';
 import 'reflect-metadata';
 import { randomBytes, type webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';

@@ -13,7 +13,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { pruneCodeCache } from './prune-code-cache.ts';
 
 const limits = {

@@ -7,7 +7,7 @@ import { formatTimeLeft } from '../../client/health/active-certificates.ts';
 import { commonNameOf, expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { variableNames } from './environment.ts';
 
 interface Warning {

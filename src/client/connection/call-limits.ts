@@ -1,7 +1,7 @@
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isTime } from '../../shared/formats/check-fields.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import type { CallOptions } from '../kv-api.ts';
 
 /** Default call timeout, used when neither the call nor the client sets one. */

@@ -8,7 +8,7 @@ import {
 } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
 import { type ClientSecurity, type TlsSecurity, tlsOptions } from './credentials.ts';

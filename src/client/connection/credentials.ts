@@ -27,7 +27,7 @@ import { commonNameOf, describeValidityError } from '../../shared/net/certificat
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { Sourced } from '../contexts/resolve-security.ts';

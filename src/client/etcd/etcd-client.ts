@@ -21,7 +21,7 @@ import {
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { remainingMs } from '../connection/call-limits.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
 

@@ -1,7 +1,7 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { toValueBytes, toWireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,

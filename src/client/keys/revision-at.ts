@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { ambiguousTimeError, clientSkewMsMax } from '../../shared/time/clock-skew.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
 import type { PastTime } from '../../shared/time/past-time.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 
 type RevisionQuery = (time: mokv.v1.IRevisionAtRequest) => Promise<mokv.v1.RevisionAtResponse>;
 

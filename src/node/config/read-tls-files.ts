@@ -18,7 +18,7 @@ import {
   tlsPemsOf,
 } from '../../shared/formats/pem.ts';
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import type { TlsProtocol } from '../runtime/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 

@@ -1,5 +1,5 @@
 import { findDueCredentials, isShortLived } from '../../shared/cluster/credential-expiry.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import type { Subjects } from '../kv/subjects.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 

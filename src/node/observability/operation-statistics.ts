@@ -3,7 +3,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { LoopDelay } from './loop-delay.ts';
 import type { EndedCall } from './metrics.ts';

@@ -1,4 +1,4 @@
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { managedFileIn } from '../config/managed-file.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';

@@ -3,7 +3,7 @@ import { formatHostPort } from '../../shared/net/host-port.ts';
 import { versionWithoutTlsLeak } from '../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { buildText } from '../../shared/version.ts';
 import { clientBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';

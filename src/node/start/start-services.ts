@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/net/certificate-validity.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { noTrust, type Trust } from '../kv/trust.ts';
 import type { Backups } from '../maintenance/backup/backups.ts';
 import { dismissBackupsRpc } from '../maintenance/backup/coverage-recorder.ts';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../errors.ts';
 import { readSmallText } from '../files/small-file.ts';
 import { parseCertificates } from '../formats/pem.ts';
-import { unixTimeMs } from '../time/clocks.ts';
+import { unixTimeMs } from '../time/unix-time.ts';
 import { buildCaBundle } from './ca-bundle.ts';
 import { dialOptions } from './resolver.ts';
 

@@ -1,5 +1,5 @@
 import { uptime } from 'node:os';
-import { unixTimeMs } from './clocks.ts';
+import { unixTimeMs } from './unix-time.ts';
 
 /** The two clocks are read one after the other, and the wall clock has whole milliseconds. */
 const readErrorMs = 5;

@@ -21,7 +21,7 @@ import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../shared/files/small-file.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const limits = {

@@ -1,6 +1,6 @@
 import { mokv } from '../../api/gen/messages.js';
 import type { HostPort } from '../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { toEventRow } from '../lists/events.ts';
 import {
   type LoadBucket,

@@ -14,7 +14,7 @@ import {
   tlsOptions,
 } from '../../../client/connection/credentials.ts';
 import type { ResolvedConnection } from '../../../client/contexts/resolve-connection.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import '../../../grpc-js/index.ts';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';

@@ -6,7 +6,7 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { expiresSoon } from '../../../shared/net/certificate-validity.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { flag, parseTtl } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { listFormats, printListing } from '../../framework/output/output.ts';

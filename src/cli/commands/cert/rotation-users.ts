@@ -4,7 +4,7 @@ import { authorityPaths } from '../../../pki/ca-directory.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import { authorityId } from '../../../shared/cluster/rotation-steps.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 

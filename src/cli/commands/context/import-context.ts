@@ -18,7 +18,7 @@ import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import { readDocument } from '../../framework/arguments/read-input.ts';
 import type { LocalRun } from '../../framework/command-context.ts';

@@ -10,7 +10,7 @@ import {
   textOf,
 } from '../../../shared/keys/byte-string.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import {

@@ -7,7 +7,7 @@ import {
 } from '../../../node/start/offline/recover-data.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
 import { printNote, printResult, writeLines } from '../../framework/output/output.ts';

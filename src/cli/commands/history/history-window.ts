@@ -9,7 +9,7 @@ import type {
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 
 const limits = {
   /** Number of revisions read in the first step of the backward scan for `history --limit`. */

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatBytes, formatDays } from '../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { buildText } from '../../../shared/version.ts';
 import { argument, flag, parseWholeNumber } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
 import { tryParsePastTime, type UncertainTime } from '../../../shared/time/past-time.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 const timeExamples = "10m, 14:30 or '2026-01-31 14:30'";

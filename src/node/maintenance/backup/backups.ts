@@ -2,7 +2,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { race } from '../../../shared/async/abort.ts';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import type { BackupSettings } from '../../config/node-config.ts';
 import type { Member } from '../../gossip/core/output.ts';

@@ -14,7 +14,7 @@ import { isRotating } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ClusterRotation, Invitation } from '../../kv/trust.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';

@@ -7,7 +7,7 @@ import {
   isWildcardAddress,
   parseEndpoint,
 } from '../../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import { type Server, serverOf } from '../../raft/membership/configuration.ts';

@@ -13,7 +13,7 @@ import {
 import { type HostPort, parseHostPort } from '../../../shared/net/host-port.ts';
 import { dialOptions, resolver } from '../../../shared/net/resolver.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import { sendHandshake } from './plaintext-handshake.ts';
 import {

@@ -5,7 +5,7 @@ import { createServer, type SecureContextOptions, type Server, type TLSSocket } 
 import { messageOf } from '../../../shared/errors.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import { withoutResumption } from '../../runtime/tls-protocol.ts';
 import { configureSocket } from './dial-peer.ts';

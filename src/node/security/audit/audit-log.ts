@@ -1,5 +1,5 @@
 import type { AdminAction } from '../../../shared/events/cluster-event.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { LineWriter } from '../../observability/line-writer.ts';
 import type {

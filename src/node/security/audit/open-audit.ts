@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { toFileError } from '../../../shared/files/file-error.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { Alarms } from '../../observability/alarms.ts';

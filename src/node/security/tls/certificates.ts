@@ -6,7 +6,7 @@ import { invariant } from '../../../shared/invariant.ts';
 import { buildCaBundle } from '../../../shared/net/ca-bundle.ts';
 import { expiresSoon, notAfterOf, validityOf } from '../../../shared/net/certificate-validity.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { checkPeerFiles, checkServerFiles, findTrustError } from '../../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../../config/node-config.ts';
 import type { TlsContent } from '../../config/read-tls-files.ts';

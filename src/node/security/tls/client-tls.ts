@@ -6,7 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { parsePem } from '../../../shared/formats/pem.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { sentCertificates } from '../../../shared/net/peer-certificates.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { TlsContent } from '../../config/read-tls-files.ts';
 import { RejectedCredential } from '../../server/access/rejected-credential.ts';
 import type { TlsCredentials } from '../../server/access/tls-credentials.ts';

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { nodeIdOfCertificate } from '../../../pki/certificate-names.ts';
 import { allowsPurpose, inspectCertificate } from '../../../pki/inspect-certificate.ts';
 import { messageOf } from '../../../shared/errors.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { TransportSecurity } from '../../replica/transport/transport-security.ts';
 import { retireConnection } from '../../runtime/retired-connection.ts';
 import { userOfCertificate } from '../../server/access/authentication.ts';

@@ -12,7 +12,7 @@ import { commonNameOf } from '../../../shared/net/certificate-validity.ts';
 import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { readCaCertificates } from '../../config/read-tls-files.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Shutdown } from '../../runtime/shutdown.ts';

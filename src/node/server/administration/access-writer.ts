@@ -2,7 +2,7 @@ import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import {
   encodedSubjectsBytes,
   type Subject,

@@ -7,7 +7,7 @@ import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { resolver } from '../../../shared/net/resolver.ts';
 import { sum } from '../../../shared/sum.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { toCoverageMessage } from '../../kv/restored-coverage.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';

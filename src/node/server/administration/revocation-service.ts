@@ -4,7 +4,7 @@ import { accessService } from '../../../api/services.ts';
 import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { invalid } from '../errors.ts';

@@ -6,7 +6,7 @@ import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { canceled, distributing, rotationSteps } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import type { SnapshotOrigin } from '../../../api/snapshot-head.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';

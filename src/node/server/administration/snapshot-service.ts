@@ -6,7 +6,7 @@ import { clusterVersionError, leaderChange } from '../../../shared/cluster/leade
 import { MokvError } from '../../../shared/errors.ts';
 import type { BackupSize, ItemTotals } from '../../../shared/keys/backup-size.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footprint.ts';
 import { Retention } from '../../kv/retention/retention.ts';

@@ -5,7 +5,7 @@ import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
 import type { Subject, Token } from '../../kv/subjects.ts';
 import type { Journal } from '../../observability/journal.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { encodeSnapshotHead } from '../../../api/snapshot-head.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import { cloneView, type StoreView, treesOf } from '../../kv/store-state.ts';

@@ -4,7 +4,7 @@ import { isUserName } from '../../../shared/cluster/names.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { type Logger, rateLimitedWarning } from '../../runtime/logger.ts';
 import { withoutResumption } from '../../runtime/tls-protocol.ts';
 import type { FailedAttempt } from '../access/rejected-credential.ts';

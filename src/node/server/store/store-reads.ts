@@ -3,7 +3,7 @@ import { backoffMs } from '../../../shared/async/backoff.ts';
 import { divergedNodeError, overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
 import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import { retainedViewAt } from '../../kv/retention/retained-view.ts';

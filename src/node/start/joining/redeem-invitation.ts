@@ -11,7 +11,7 @@ import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { notAfterOf, notBeforeOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 
 const limits = {
   /** How long to keep trying, which covers an election or a member's restart. */

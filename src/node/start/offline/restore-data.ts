@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { clusterVersions, newClusterId } from '../../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { raiseRevisions } from '../../kv/snapshot/raise-revisions.ts';
 import { SnapshotReader } from '../../kv/snapshot/snapshot-reader.ts';

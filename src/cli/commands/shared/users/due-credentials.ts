@@ -1,7 +1,7 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { expiryFindings } from '../../../../client/health/findings/access.ts';
 import { ignoreMokvError } from '../../../../shared/errors.ts';
-import { unixTimeMs } from '../../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { isJson, printNote } from '../../../framework/output/output.ts';

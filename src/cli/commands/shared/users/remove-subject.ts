@@ -2,7 +2,7 @@ import type { LeaseInfo } from '../../../../client/kv-api.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
 import { count, formatTtl } from '../../../../shared/text/quantity.ts';
-import { unixTimeMs } from '../../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import {
   type ConfirmOptions,
   confirm,

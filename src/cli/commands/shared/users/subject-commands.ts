@@ -2,7 +2,7 @@ import type { SubjectChange } from '../../../../client/administration/access-cli
 import { MokvError } from '../../../../shared/errors.ts';
 import { count } from '../../../../shared/text/quantity.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
-import { unixTimeMs } from '../../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import { confirmFlags } from '../../../framework/arguments/confirm.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, repeatable } from '../../../framework/arguments/flags.ts';

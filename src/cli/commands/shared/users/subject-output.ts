@@ -2,7 +2,7 @@ import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import { formatTime } from '../../../../shared/text/quantity.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { unixTimeMs } from '../../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../../framework/command-context.ts';
 import { fieldLines, printWarning } from '../../../framework/output/output.ts';

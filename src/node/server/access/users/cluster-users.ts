@@ -1,6 +1,6 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
-import { unixTimeMs } from '../../../../shared/time/clocks.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { noTrust, type Trust } from '../../../kv/trust.ts';
 import type { AuditedCaller } from '../../audit.ts';
