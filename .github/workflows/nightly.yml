@@ -37,6 +37,7 @@ jobs:
       - run: npm ci
       # A day has more seconds than a run has seeds, so no night repeats another. A failure prints its seed.
       - run: npm run simulate -- --seed "$(date +%s)" --seeds 500 --minutes 5 --jobs "$(nproc)"
+      - run: npm run simulate:locks -- --seed "$(date +%s)" --seeds 20000
 
   leaks:
     runs-on: ubuntu-24.04
