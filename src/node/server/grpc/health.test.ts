@@ -120,6 +120,7 @@ describe('mokv.v1.Cluster', () => {
     expect(rest).toEqual({
       nodeId: 'n1',
       nodeVersion: process.version,
+      failedLookups: [],
       clusterVersionMax: clusterVersions.current,
       gossipKeys: { fingerprints: ['0123456789abcdef'] },
       auditFailure: '',
