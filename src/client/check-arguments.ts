@@ -103,7 +103,7 @@ export const isDuration = orUnlimited(isMilliseconds);
  * Maps each option to its validator. The type requires an entry for every option, because an option without a validator
  * is silently dropped.
  */
-type ChecksOf<Fields> = Readonly<Record<Exclude<keyof Fields, 'endsAt'>, Check>>;
+type ChecksOf<Fields> = Readonly<Record<Exclude<keyof Fields, 'perfDeadline'>, Check>>;
 
 const callChecks: ChecksOf<CallOptions> = {
   timeoutMs: isTime,
@@ -267,7 +267,7 @@ const methods = {
 
 export type Method = keyof typeof methods;
 
-/** Validates the options and returns only those that the method supports, with `endsAt` in place of `deadline`. */
+/** Validates the options and returns only those that the method supports, with `perfDeadline` in place of `deadline`. */
 export function validateOptions<Given extends object>(
   method: Method,
   given: Given,
@@ -275,7 +275,8 @@ export function validateOptions<Given extends object>(
   const { known, refused: rejected } = methods[method];
   const options = knownFields('the options', given, known);
   const name = findActiveField(given, rejected);
-  if ('endsAt' in given && 'deadline' in known) Reflect.set(options, 'endsAt', given.endsAt);
+  if ('perfDeadline' in given && 'deadline' in known)
+    Reflect.set(options, 'perfDeadline', given.perfDeadline);
   if (name === undefined) return withMonotonicDeadline(options);
   throw new MokvError('USAGE', `this method does not support the option ${quoted(name)}`, {
     hint: filterOptions.includes(name)

@@ -74,6 +74,11 @@ describe('a call', () => {
     );
   });
 
+  it("ignores an application's own fields in the options", async () => {
+    const job = { timeoutMs: 5000, endsAt: 0, due: null };
+    await expect(context.client().set('a', '1', job)).resolves.toMatchObject({ revision: 1 });
+  });
+
   it('stops an import whose source has stalled', async () => {
     const client = context.client();
     const items = async function* () {

@@ -20,7 +20,7 @@ export interface CallOptions {
    */
   readonly deadline?: number | undefined;
   /** @internal The deadline as a `performance.now()` time. `validateOptions` replaces `deadline` with it. */
-  readonly endsAt?: number | undefined;
+  readonly perfDeadline?: number | undefined;
   /** Idle timeout: how many milliseconds a long call may go without progress. Any deadline still applies. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -93,7 +93,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
         warnOrRefuse(run, risk);
         const { key } = operation;
         if (markers.has(key)) await markers.get(key);
-        const call = { ...all, endsAt: performance.now() + run.options.timeout };
+        const call = { ...all, perfDeadline: performance.now() + run.options.timeout };
         let result = callClient(client, operation, call).catch(asFailure);
         if (isMarker(operation)) {
           result = result.finally(() => markers.delete(key));

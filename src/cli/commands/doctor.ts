@@ -57,7 +57,7 @@ async function inspect(
 ): Promise<Observations> {
   const { status, nodes } = view;
   const call = () => ({
-    endsAt: performance.now() + scaleTimeout(limits.responseTimeoutMs, status),
+    perfDeadline: performance.now() + scaleTimeout(limits.responseTimeoutMs, status),
     signal,
   });
   const targets = status.servers.flatMap(({ id, addr }) =>

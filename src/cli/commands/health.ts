@@ -156,9 +156,9 @@ async function checkNodes(
   const targets = all
     ? await listNodes(cluster, call)
     : cluster.endpoints.map((at): NodeTarget => ({ id: formatHostPort(at), at }));
-  const endsAt = Math.min(call.endsAt, performance.now() + limits.nodeMs);
+  const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.nodeMs);
   const healths = targets.map(async (target) =>
-    toNodeHealth(target, await orFailure(cluster.status({ ...call, endsAt, at: target.at }))),
+    toNodeHealth(target, await orFailure(cluster.status({ ...call, perfDeadline, at: target.at }))),
   );
   return Promise.all(healths);
 }

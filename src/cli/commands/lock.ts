@@ -110,7 +110,7 @@ async function acquire(
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
     // The cluster may have become unreachable during the wait, in which case this read throws.
-    const again = { endsAt: performance.now() + options.timeout, signal: run.signal };
+    const again = { perfDeadline: performance.now() + options.timeout, signal: run.signal };
     const first = await firstInQueue(client, name, again);
     if (holder !== undefined) return failAsHeld(run, name, first ?? holder);
     const message = `timed out acquiring the lock ${quoted(name)}: the cluster responded too slowly`;

@@ -75,7 +75,7 @@ async function wait(run: Run<typeof flags>): Promise<void> {
   const startedAt = performance.now();
   const given = options[condition] === true ? '' : ` ${options[condition]}`;
   const waiting: WaitLimits = {
-    endsAt: startedAt + options.timeout,
+    perfDeadline: startedAt + options.timeout,
     signal: run.signal,
     text: `${options.timeout / 1000}s waiting for --${condition}${given}`,
   };
@@ -201,7 +201,7 @@ async function checkNodes(
   // If the deadline was reached, some members may not have reported their state, and one that looks healthy may still
   // be replaying its log. Fail this attempt so that the caller retries with a longer timeout. The 2 ms margin allows
   // for timers that fire 1 ms early.
-  const hasTimedOut = performance.now() + 2 >= call.endsAt;
+  const hasTimedOut = performance.now() + 2 >= call.perfDeadline;
   // An invited second node does not vote, so waiting for two voters would never succeed.
   const countsInvited = wanted < faultTolerantVotersMin;
   const alive = members.filter(
@@ -229,7 +229,7 @@ interface WaitLimits extends CallLimits {
 
 /** Retries `probe` until it succeeds. At the deadline, throws UNHEALTHY with the last failure. */
 async function retryUntilDeadline<Result>(
-  { endsAt, signal, text }: WaitLimits,
+  { perfDeadline, signal, text }: WaitLimits,
   retryableCodes: readonly ErrorCode[],
   probe: (call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
@@ -237,14 +237,14 @@ async function retryUntilDeadline<Result>(
   let cause: MokvError | undefined;
   for (;;) {
     const attemptMs = backoffMs(limits.attempt, timeouts);
-    const attempt = { endsAt: Math.min(endsAt, performance.now() + attemptMs), signal };
+    const attempt = { perfDeadline: Math.min(perfDeadline, performance.now() + attemptMs), signal };
     const failure = await orFailure(probe(attempt), retryableCodes);
     if (!(failure instanceof MokvError)) return failure;
     const isTimeout = failure.code === 'DEADLINE_EXCEEDED';
     if (isTimeout) timeouts += 1;
     // Keep the previous, more informative error if this attempt was cut short by the overall deadline.
-    if (cause === undefined || !isTimeout || attempt.endsAt < endsAt) cause = failure;
-    if (performance.now() + limits.pollMs >= endsAt) {
+    if (cause === undefined || !isTimeout || attempt.perfDeadline < perfDeadline) cause = failure;
+    if (performance.now() + limits.pollMs >= perfDeadline) {
       throw new MokvError('UNHEALTHY', `timed out after ${text}: ${cause.message}`, {
         hint: cause.hint,
         cause,

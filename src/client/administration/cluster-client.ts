@@ -154,7 +154,8 @@ export class ClusterClient {
     onAbsent?: (reason: MokvError) => void,
   ): Promise<void> {
     const options = { patienceMs: limits.leaderMs, ...withSharedDeadline(call) };
-    const endsAt = options.endsAt ?? performance.now() + (options.patienceMs ?? limits.leaderMs);
+    const perfDeadline =
+      options.perfDeadline ?? performance.now() + (options.patienceMs ?? limits.leaderMs);
     for (let waitMs: number = limits.absentMs; ; ) {
       try {
         const request = { ...member, waitMs };
@@ -162,7 +163,7 @@ export class ClusterClient {
         return;
       } catch (error) {
         if (!(error instanceof MokvError) || error.metadata.reason !== absentMember) throw error;
-        waitMs = Math.min(remainingMs(endsAt) - limits.finalAttemptMs, limits.leaderMs);
+        waitMs = Math.min(remainingMs(perfDeadline) - limits.finalAttemptMs, limits.leaderMs);
         if (waitMs <= 0) throw error;
         onAbsent?.(error);
       }

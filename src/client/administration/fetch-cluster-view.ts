@@ -59,15 +59,15 @@ export async function fetchClusterView(
   };
   const startedMs = unixTimeMs();
   const first = record(await cluster.status(call), startedMs);
-  const { endsAt = Number.POSITIVE_INFINITY, signal } = call;
+  const { perfDeadline = Number.POSITIVE_INFINITY, signal } = call;
   /**
    * Returns the deadline and signal for one request. The timeout is `ms` scaled by the election timeout, and is capped
    * at `share` (0 to 1) of the caller's remaining time. A share below 1 leaves time to retry through the leader.
    */
   const within = (ms: number, share = 1): CallLimits => ({
-    endsAt:
+    perfDeadline:
       performance.now() +
-      Math.min(scaleTimeout(ms, first), Math.floor(share * (endsAt - performance.now()))),
+      Math.min(scaleTimeout(ms, first), Math.floor(share * (perfDeadline - performance.now()))),
     signal,
   });
   /**
@@ -104,7 +104,7 @@ export async function fetchClusterView(
   };
   const queryThroughLeader = async (id: string): Promise<void> => {
     // Don't mark the member unresponsive if the caller's deadline shortened the timeout.
-    const hasTime = performance.now() + scaleTimeout(contactMsMax, first) < endsAt;
+    const hasTime = performance.now() + scaleTimeout(contactMsMax, first) < perfDeadline;
     const failure = await collect(id, cluster.relayedStatus(id, within(contactMsMax)));
     if (hasTime && isTimeout(failure)) unresponsive.push(id);
   };

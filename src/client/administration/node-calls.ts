@@ -113,7 +113,9 @@ export class NodeCalls {
   ): AsyncGenerator<Response, void, void> {
     const { at, ...checked } = validateOptions('node', given);
     const options =
-      checked.patienceMs === undefined ? { endsAt: Number.POSITIVE_INFINITY, ...checked } : checked;
+      checked.patienceMs === undefined
+        ? { perfDeadline: Number.POSITIVE_INFINITY, ...checked }
+        : checked;
     const kind = callKinds.query;
     try {
       if (at === undefined) {

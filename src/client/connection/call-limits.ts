@@ -16,7 +16,7 @@ export const timerMsMax = 2 ** 31 - 1;
 /** Client-side timeouts and cancellation for a single call. */
 export interface CallLimits {
   /** The deadline, as a `performance.now()` time. */
-  readonly endsAt: number;
+  readonly perfDeadline: number;
   /** Idle timeout: how long the call may go without making progress. */
   readonly patienceMs?: number | undefined;
   /** For a response stream, the total time that its reader may wait for messages. */
@@ -48,10 +48,14 @@ export interface AttemptControl {
  */
 export function withIdleTimeout(
   call: CallLimits,
-  { endsAt = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
+  { perfDeadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
   if (patienceMs === undefined) return call;
-  return { ...call, endsAt: timeoutMs === undefined ? endsAt : call.endsAt, patienceMs };
+  return {
+    ...call,
+    perfDeadline: timeoutMs === undefined ? perfDeadline : call.perfDeadline,
+    patienceMs,
+  };
 }
 
 /**
@@ -60,36 +64,41 @@ export function withIdleTimeout(
  */
 export function withListingTimeout(
   call: CallLimits,
-  { endsAt = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
+  { perfDeadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
   const hasTimeout = timeoutMs !== undefined || patienceMs === undefined;
-  const waitMs = hasTimeout && call.endsAt < endsAt ? remainingMs(call.endsAt) : undefined;
-  return { ...call, endsAt, patienceMs, waitMs };
+  const waitMs =
+    hasTimeout && call.perfDeadline < perfDeadline ? remainingMs(call.perfDeadline) : undefined;
+  return { ...call, perfDeadline, patienceMs, waitMs };
 }
 
 /** Returns the whole milliseconds until a `performance.now()` time. Negative once it has passed. */
-export function remainingMs(endsAt: number): number {
-  return Math.ceil(endsAt - performance.now());
+export function remainingMs(perfDeadline: number): number {
+  return Math.ceil(perfDeadline - performance.now());
 }
 
-/** Replaces a valid `deadline` with `endsAt`, so that setting the wall clock no longer affects the call. */
+/** Replaces a valid `deadline` with `perfDeadline`, so that setting the wall clock no longer affects the call. */
 export function withMonotonicDeadline<Options extends CallOptions>(options: Options): Options {
   const { deadline } = options;
   if (deadline === undefined || isTime(deadline) !== undefined) return options;
-  return { ...options, deadline: undefined, endsAt: performance.now() + (deadline - unixTimeMs()) };
+  return {
+    ...options,
+    deadline: undefined,
+    perfDeadline: performance.now() + (deadline - unixTimeMs()),
+  };
 }
 
-/** Returns the effective deadline of validated options: the earlier of `endsAt` and now plus `timeoutMs`. */
-export function deadlineOf({ endsAt, timeoutMs }: CallOptions): number | undefined {
-  if (timeoutMs === undefined) return endsAt;
-  return Math.min(performance.now() + timeoutMs, endsAt ?? Number.POSITIVE_INFINITY);
+/** Returns the effective deadline of validated options: the earlier of `perfDeadline` and now plus `timeoutMs`. */
+export function deadlineOf({ perfDeadline, timeoutMs }: CallOptions): number | undefined {
+  if (timeoutMs === undefined) return perfDeadline;
+  return Math.min(performance.now() + timeoutMs, perfDeadline ?? Number.POSITIVE_INFINITY);
 }
 
-/** Converts `deadline` and `timeoutMs` to an `endsAt` shared by all calls in a multi-call operation. */
+/** Converts `deadline` and `timeoutMs` to a `perfDeadline` shared by all calls in a multi-call operation. */
 export function withSharedDeadline<Options extends CallOptions>(given: Options): Options {
   const options = withMonotonicDeadline(given);
   if (options.timeoutMs === undefined) return options;
-  return { ...options, endsAt: deadlineOf(options), timeoutMs: undefined };
+  return { ...options, perfDeadline: deadlineOf(options), timeoutMs: undefined };
 }
 
 /** Sleeps for `ms`. Rejects with CANCELLED if `signal` aborts or the client closes first. */

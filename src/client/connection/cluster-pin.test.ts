@@ -133,6 +133,6 @@ async function told<Result>(call: Promise<Result>): Promise<Result> {
   }
 }
 
-function soon(): { readonly endsAt: number } {
-  return { endsAt: performance.now() + 30_000 };
+function soon(): { readonly perfDeadline: number } {
+  return { perfDeadline: performance.now() + 30_000 };
 }

@@ -15,14 +15,17 @@ it.each([
   onTestFinished(() => void silent.close());
   const port = await listenOn(silent, { host: '127.0.0.1', port: 0 });
   const pool = new ConnectionPool('insecure', undefined);
-  const opened = pool.open({ host: '127.0.0.1', port }, { endsAt: performance.now() + 30_000 });
+  const opened = pool.open(
+    { host: '127.0.0.1', port },
+    { perfDeadline: performance.now() + 30_000 },
+  );
   happen(pool);
   await expect(opened).rejects.toMatchObject({ code });
 });
 
 it('forgets the oldest servers once it knows too many', async () => {
   const pool = new ConnectionPool('insecure', undefined);
-  const call = { endsAt: performance.now() + 30_000, signal: AbortSignal.abort() };
+  const call = { perfDeadline: performance.now() + 30_000, signal: AbortSignal.abort() };
   for (let last = 1; last <= 300; last += 1) {
     const host = `127.0.${last >> 8}.${last & 255}`;
     await expect(pool.open({ host, port: 1 }, call)).rejects.toThrow();

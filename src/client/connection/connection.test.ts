@@ -162,7 +162,7 @@ describe('a call whose reader pauses', () => {
       stream.resume().on('close', () => session?.ping(() => arrived.resolve(session)));
       stream.end(Buffer.concat(keys.map(messageOf)));
     };
-    const call = { endsAt: Number.POSITIVE_INFINITY };
+    const call = { perfDeadline: Number.POSITIVE_INFINITY };
     await connection.ready(call);
     const messages = connection.stream(kvService.list, {}, call);
     await messages.next();
@@ -189,7 +189,7 @@ describe('a call whose reader pauses', () => {
 });
 
 describe('a call with an idle timeout', () => {
-  const endless = { endsAt: Number.POSITIVE_INFINITY };
+  const endless = { perfDeadline: Number.POSITIVE_INFINITY };
 
   it('continues while messages arrive and times out when they stop', async () => {
     const keys = ['a', 'b', 'c', 'd', 'e'];
@@ -242,8 +242,8 @@ describe('a server that disconnects', () => {
   });
 });
 
-async function list(endsAt = performance.now() + 5000): Promise<string[]> {
-  const call = { endsAt };
+async function list(perfDeadline = performance.now() + 5000): Promise<string[]> {
+  const call = { perfDeadline };
   await connection.ready(call);
   const keys: string[] = [];
   for await (const { key } of connection.stream(kvService.list, {}, call)) keys.push(key);

@@ -114,9 +114,9 @@ export class Connection {
    * nothing was sent.
    */
   async ready(call: CallLimits, wait: Wait = 'fully'): Promise<void> {
-    const { endsAt, signal } = call;
+    const { perfDeadline, signal } = call;
     this.#subchannel.checkRenewal();
-    const giveUpAt = Math.min(endsAt, performance.now() + this.#waitMs(wait));
+    const giveUpAt = Math.min(perfDeadline, performance.now() + this.#waitMs(wait));
     for (;;) {
       const { state } = this.#subchannel;
       if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
@@ -185,7 +185,7 @@ export class Connection {
     listener: CallListener<Response>,
     control?: AttemptControl,
   ): OpenCall<RequestShape, Response> {
-    return this.#open(method, { endsAt: Number.POSITIVE_INFINITY, control }, listener);
+    return this.#open(method, { perfDeadline: Number.POSITIVE_INFINITY, control }, listener);
   }
 
   /** Forces new calls to reconnect, to another address if the host name has several. In-flight calls continue. */
@@ -236,7 +236,7 @@ export class Connection {
     // Don't ask the server to forward long-lived streams to the leader. Any node can serve them, and they might run on
     // a different HTTP/2 session from the one for which forwarding was enabled.
     const forwards = !isLongLived && this.#subchannel.session?.forwards;
-    const headers = callHeaders(this.#target, method.path, callLimits.endsAt);
+    const headers = callHeaders(this.#target, method.path, callLimits.perfDeadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
     Object.assign(headers, this.#headers);
@@ -308,12 +308,12 @@ function buildTarget(endpoint: DialTarget, security: ClientSecurity): CallTarget
 /** Awaits `result`, but resolves with undefined if the deadline passes or the signal aborts first. */
 function withinLimits<Result>(
   result: Promise<Result>,
-  endsAt: number,
+  perfDeadline: number,
   { signal, control }: CallLimits,
 ): Promise<Result | 'abandoned' | undefined> {
   const abandoned = Promise.withResolvers<'abandoned'>();
   if (control !== undefined) control.abandon = () => abandoned.resolve('abandoned');
-  return within(Math.max(remainingMs(endsAt), 0), result, abandoned.promise, signal);
+  return within(Math.max(remainingMs(perfDeadline), 0), result, abandoned.promise, signal);
 }
 
 async function sendAll<RequestShape>(
@@ -331,7 +331,7 @@ async function sendAll<RequestShape>(
 function callHeaders(
   { scheme, authority }: CallTarget,
   path: string,
-  endsAt: number,
+  perfDeadline: number,
 ): OutgoingHttpHeaders {
   const headers = {
     ':method': 'POST',
@@ -341,8 +341,8 @@ function callHeaders(
     te: 'trailers',
     'content-type': 'application/grpc',
   };
-  if (endsAt === Number.POSITIVE_INFINITY) return headers;
-  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(remainingMs(endsAt), 1)) };
+  if (perfDeadline === Number.POSITIVE_INFINITY) return headers;
+  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(remainingMs(perfDeadline), 1)) };
 }
 
 /** Adds the token, if any, to the request headers. Returns a listener if they also ask for `tokenInfoHeader`. */

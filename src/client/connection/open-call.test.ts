@@ -34,7 +34,7 @@ describe.each(Object.entries(endings))('a paused call whose server %s', (_, end)
     const received: string[] = [];
     const ended = Promise.withResolvers<FailedCall | undefined>();
     const listener = { message: (one: string) => void received.push(one), ended: ended.resolve };
-    const call = new OpenCall(stream, text, { endsAt: Number.POSITIVE_INFINITY }, listener);
+    const call = new OpenCall(stream, text, { perfDeadline: Number.POSITIVE_INFINITY }, listener);
     call.pause();
 
     const [served] = (await once(server, 'stream')) as [ServerHttp2Stream];

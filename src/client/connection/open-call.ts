@@ -60,7 +60,7 @@ export class OpenCall<RequestShape, Response> {
   constructor(
     stream: ClientHttp2Stream,
     method: ClientCodec<RequestShape, Response>,
-    { endsAt, patienceMs, waitMs = Number.POSITIVE_INFINITY, signal, control }: CallLimits,
+    { perfDeadline, patienceMs, waitMs = Number.POSITIVE_INFINITY, signal, control }: CallLimits,
     listener: CallListener<Response>,
   ) {
     this.#stream = stream;
@@ -71,7 +71,7 @@ export class OpenCall<RequestShape, Response> {
     this.#waitMs = waitMs;
     if (control !== undefined) control.abandon = (reason) => this.abandon(reason);
     this.#interruption = onAbort(signal, () => this.cancel());
-    const ms = remainingMs(endsAt);
+    const ms = remainingMs(perfDeadline);
     if (ms <= timerMsMax) {
       this.#deadlineTimer = setTimeout(() => this.#end(deadlineError()), Math.max(ms, 0));
     }

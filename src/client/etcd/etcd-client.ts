@@ -175,7 +175,7 @@ export class EtcdClient implements Disposable {
   async #connect(): Promise<void> {
     const { signal, patienceMs } = this.#access;
     const channel = this.#client.getChannel();
-    const endsAt = performance.now() + Math.min(limits.connectMs, patienceMs);
+    const perfDeadline = performance.now() + Math.min(limits.connectMs, patienceMs);
     // Closing the client changes the channel state, which wakes the loop below.
     using _ = onAbort(signal, () => this.#client.close());
     for (;;) {
@@ -184,7 +184,7 @@ export class EtcdClient implements Disposable {
       if (state === connectivityState.READY) return;
       if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
       const timedOut = await new Promise((end) =>
-        channel.watchConnectivityState(state, unixTimeMs() + remainingMs(endsAt), end),
+        channel.watchConnectivityState(state, unixTimeMs() + remainingMs(perfDeadline), end),
       );
       if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
     }

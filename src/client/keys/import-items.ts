@@ -116,11 +116,11 @@ async function withinLimits<Result>(
   call: CallOptions,
   result: Promise<Result>,
 ): Promise<Result> {
-  const endsAt = deadlineOf(call) ?? Number.POSITIVE_INFINITY;
+  const perfDeadline = deadlineOf(call) ?? Number.POSITIVE_INFINITY;
   using waiting = new LinkedAbortController(call.signal);
   const expire = async (): Promise<never> => {
-    while (performance.now() < endsAt) {
-      const ms = Math.min(endsAt - performance.now(), timerMsMax);
+    while (performance.now() < perfDeadline) {
+      const ms = Math.min(perfDeadline - performance.now(), timerMsMax);
       await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledError()));
     }
     throw deadlineError();

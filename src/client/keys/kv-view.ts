@@ -129,13 +129,13 @@ export class KvView<Value> {
       if (value === undefined) return { value, conflict: undefined };
       return { value, conflict: await this.#replace(key, item, { value, options }) };
     };
-    const endsAt = options.endsAt ?? performance.now() + limits.updateMs;
+    const perfDeadline = options.perfDeadline ?? performance.now() + limits.updateMs;
     for (let failures = 0; ; failures += 1) {
       // Serialize retries per key: if they ran concurrently, all but one would conflict again.
       const outcome = failures === 0 ? attempt() : this.#updateQueue(attempt, this.#fullKey(key));
       const { value, conflict } = await outcome;
       if (conflict === undefined) return value;
-      if (performance.now() > endsAt) throw conflict;
+      if (performance.now() > perfDeadline) throw conflict;
       await delay(Math.random() * backoffMs(limits.retry, failures));
     }
   }

@@ -153,7 +153,11 @@ export class Pipeline {
         continue;
       }
       const { patienceMs, signal } = job.options;
-      const result = this.runUnary(job.operation, { endsAt: job.begin(), patienceMs, signal }, job);
+      const result = this.runUnary(
+        job.operation,
+        { perfDeadline: job.begin(), patienceMs, signal },
+        job,
+      );
       result.then(done, done);
       job.delegateTo(result);
     }
@@ -164,7 +168,7 @@ export class Pipeline {
     if (this.#serving !== undefined) return;
     this.#serving = new AbortController();
     const { signal } = this.#serving;
-    const call = { endsAt: Number.POSITIVE_INFINITY, signal };
+    const call = { perfDeadline: Number.POSITIVE_INFINITY, signal };
     try {
       while (this.#jobs.size > 0) {
         await this.#calls.run(

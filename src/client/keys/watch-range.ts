@@ -66,7 +66,7 @@ export class Watches {
       yield message;
     }
     const request = watchRequest(range, options, position.from);
-    const call = { endsAt: Number.POSITIVE_INFINITY, signal: options.signal };
+    const call = { perfDeadline: Number.POSITIVE_INFINITY, signal: options.signal };
     const messages = this.#calls.stream(keysService.watch, request, callKinds.watch, call);
     let hasMessages = false;
     for await (const message of messages) {

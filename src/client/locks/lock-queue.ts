@@ -25,8 +25,8 @@ export interface Contender {
 
 interface WaitOptions extends ContactListeners {
   readonly ttlMs: number;
-  readonly endsAt: number | undefined;
-  /** Must abort at `endsAt`. */
+  readonly perfDeadline: number | undefined;
+  /** Must abort at `perfDeadline`. */
   readonly signal: AbortSignal;
 }
 
@@ -81,8 +81,8 @@ export class Waiter {
 
   async #grant(): Promise<Place> {
     const client = this.#client;
-    const { ttlMs, endsAt, signal } = this.#options;
-    const lease = await confirm(() => client.grantLease(ttlMs, { endsAt, signal }));
+    const { ttlMs, perfDeadline, signal } = this.#options;
+    const lease = await confirm(() => client.grantLease(ttlMs, { perfDeadline, signal }));
     this.#keeper = new LeaseKeeper((call) => client.keepLease(lease.id, call), lease, 'waiter');
     return { key: `${this.#contender.name}/${lease.id}`, leaseId: lease.id, keeper: this.#keeper };
   }
@@ -113,8 +113,8 @@ export class Waiter {
 
   /** Creates the key. Returns its revision, or undefined if only the queue can tell. */
   #enqueue({ key, leaseId }: Place, signal: AbortSignal): Promise<number | undefined> {
-    const { endsAt } = this.#options;
-    const options = { leaseId, condition: { type: 'absent' }, endsAt, signal } as const;
+    const { perfDeadline } = this.#options;
+    const options = { leaseId, condition: { type: 'absent' }, perfDeadline, signal } as const;
     return this.#retry(signal, async (retries) => {
       try {
         return (await this.#client.set(key, this.#contender.value, options)).revision;

@@ -110,14 +110,15 @@ export class LockKey {
     checkKey(contender.name);
     const options = validateOptions('lock', given);
     const { ttlMs = limits.defaultTtlMs } = options;
-    const endsAt = deadlineOf(options);
+    const perfDeadline = deadlineOf(options);
     const timer = new AbortController();
     using either = new LinkedAbortController(options.signal, timer.signal);
-    const stop = endsAt === undefined ? undefined : abortAfter(timer, remainingMs(endsAt));
+    const stop =
+      perfDeadline === undefined ? undefined : abortAfter(timer, remainingMs(perfDeadline));
     const waiter = new Waiter(client, contender, {
       ...options,
       ttlMs,
-      endsAt,
+      perfDeadline,
       signal: either.signal,
     });
     try {

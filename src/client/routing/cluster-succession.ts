@@ -99,11 +99,11 @@ export class ClusterSuccession {
     return id === former && !isConfirmed && (!clusterId || onRecovered !== undefined);
   }
 
-  async #hasLeader(id: string, { endsAt, signal }: CallLimits): Promise<boolean> {
+  async #hasLeader(id: string, { perfDeadline, signal }: CallLimits): Promise<boolean> {
     const now = performance.now();
-    const call = { endsAt: now + Math.min(limits.probeMs, (endsAt - now) / 2), signal };
+    const call = { perfDeadline: now + Math.min(limits.probeMs, (perfDeadline - now) / 2), signal };
     // The search confirms the pin itself if it finds a leader.
-    const search = this.#remembered?.search({ endsAt, signal });
+    const search = this.#remembered?.search({ perfDeadline, signal });
     const answers = await Promise.allSettled(
       this.#table.seeds.map(async (endpoint) => {
         const connection = await this.#connections.open(endpoint, call);

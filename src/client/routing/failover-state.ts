@@ -40,7 +40,7 @@ export interface FailedAttempt {
  * idle timeout could have.
  */
 export function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
-  const isEarly = call.endsAt + failoverLimits.passMs < startedMs + (options.patienceMs ?? 0);
+  const isEarly = call.perfDeadline + failoverLimits.passMs < startedMs + (options.patienceMs ?? 0);
   return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);
 }
 
@@ -66,8 +66,8 @@ export function isLessInformative(
 export function isFinalLimit(
   { code }: MokvError,
   { repeat, isWatch }: CallKind,
-  { endsAt }: CallLimits,
+  { perfDeadline }: CallLimits,
 ): boolean {
   if (code !== 'RESOURCE_EXHAUSTED' || isWatch) return false;
-  return repeat !== 'always' || endsAt === Number.POSITIVE_INFINITY;
+  return repeat !== 'always' || perfDeadline === Number.POSITIVE_INFINITY;
 }

@@ -62,10 +62,10 @@ export class RememberedMembers {
   }
 
   /** Queries the saved members, and adds the servers they list to the table. Waits half the call's time at most. */
-  async search({ endsAt, signal }: CallLimits = queryLimits()): Promise<void> {
+  async search({ perfDeadline, signal }: CallLimits = queryLimits()): Promise<void> {
     if (this.#isFinished) return;
     this.#search ??= this.#startSearch();
-    const waitMs = Math.min((endsAt - performance.now()) / 2, limits.queryTimeoutMs);
+    const waitMs = Math.min((perfDeadline - performance.now()) / 2, limits.queryTimeoutMs);
     if (this.#search) await within(Math.max(waitMs, 0), this.#search.done, signal);
   }
 
@@ -130,5 +130,5 @@ export class RememberedMembers {
 }
 
 function queryLimits(): CallLimits {
-  return { endsAt: performance.now() + limits.queryTimeoutMs };
+  return { perfDeadline: performance.now() + limits.queryTimeoutMs };
 }

@@ -235,9 +235,9 @@ export class RoutedCalls {
    */
   resolveLimits(options: CallOptions, defaultMs = this.timeoutMs): CallLimits {
     const { patienceMs = defaultMs, signal } = options;
-    const endsAt = deadlineOf(options) ?? performance.now() + patienceMs;
-    if (endsAt <= performance.now()) throw expiredDeadlineError();
-    return { endsAt, signal };
+    const perfDeadline = deadlineOf(options) ?? performance.now() + patienceMs;
+    if (perfDeadline <= performance.now()) throw expiredDeadlineError();
+    return { perfDeadline, signal };
   }
 
   /** The default call timeout. */
@@ -310,7 +310,7 @@ export class RoutedCalls {
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (
       performance.now() + pauseMs + failoverLimits.passMs >
-      Math.min(call.endsAt, sinceMs + patienceMs)
+      Math.min(call.perfDeadline, sinceMs + patienceMs)
     ) {
       throw timeoutError(failover);
     }
@@ -352,16 +352,20 @@ export class RoutedCalls {
     const { address } = control;
     try {
       this.#stalls.begin(control);
-      const { endsAt, signal } = call;
+      const { perfDeadline, signal } = call;
       const endpoint = this.#endpointOf(address);
       if (this.lastFailure || !this.#table.wasReached) this.#discovery.resolveSeed(address);
-      const connection = await this.#connections.open(endpoint, { endsAt, signal, control }, wait);
+      const connection = await this.#connections.open(
+        endpoint,
+        { perfDeadline, signal, control },
+        wait,
+      );
       control.session = connection.session;
       control.mayHaveEffect = true;
       this.#table.wasReached = true;
       this.#discovery.remembered?.learnFrom(connection);
       const result = await attempt(connection, {
-        endsAt: this.#attemptDeadline(endsAt, kind),
+        perfDeadline: this.#attemptDeadline(perfDeadline, kind),
         signal,
         control,
       });
@@ -407,7 +411,7 @@ export class RoutedCalls {
 
   #shouldGiveUp(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
     // The call's timer may fire up to a millisecond early.
-    const isLate = this.#closing.signal.aborted || performance.now() + 1 >= call.endsAt;
+    const isLate = this.#closing.signal.aborted || performance.now() + 1 >= call.perfDeadline;
     return isLate || isFinalLimit(failure, kind, call);
   }
 
@@ -416,10 +420,13 @@ export class RoutedCalls {
    * if this server is reachable but stuck. A call to the leader gets all of it, because a retry would only queue behind
    * the first attempt.
    */
-  #attemptDeadline(endsAt: number, { repeat, prefers }: CallKind): number {
-    if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return endsAt;
+  #attemptDeadline(perfDeadline: number, { repeat, prefers }: CallKind): number {
+    if (repeat !== 'always' || prefers === 'leader' || this.#table.size < 2) return perfDeadline;
     const now = performance.now();
-    return Math.min(now + Math.max((endsAt - now) / 2, failoverLimits.attemptMs), endsAt);
+    return Math.min(
+      now + Math.max((perfDeadline - now) / 2, failoverLimits.attemptMs),
+      perfDeadline,
+    );
   }
 
   /** Converts a read's per-attempt timeout to a retryable error, so that other servers are tried. */

@@ -81,7 +81,7 @@ export class ServerDiscovery {
    * if it does not respond.
    */
   async probe(address: string, signal: AbortSignal): Promise<readonly ListedServer[] | undefined> {
-    const servers = await this.#query(address, { endsAt: Number.POSITIVE_INFINITY, signal });
+    const servers = await this.#query(address, { perfDeadline: Number.POSITIVE_INFINITY, signal });
     if (servers?.length) this.#table.list(servers);
     return servers;
   }
@@ -101,7 +101,7 @@ export class ServerDiscovery {
     let hasNew = false;
     const query = async (address: string): Promise<void> => {
       const servers = await this.#query(address, {
-        endsAt: performance.now() + limits.queryTimeoutMs,
+        perfDeadline: performance.now() + limits.queryTimeoutMs,
       });
       hasResponse ||= servers !== undefined;
       if (this.#isClosed || isFromLeader || !servers?.length) return;

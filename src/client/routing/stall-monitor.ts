@@ -37,10 +37,10 @@ export class MonitoredAttempt implements AttemptControl {
   sentBytes = 0;
   abandon: AttemptControl['abandon'] = undefined;
 
-  constructor(address: string, kind: CallKind, { endsAt }: CallLimits) {
+  constructor(address: string, kind: CallKind, { perfDeadline }: CallLimits) {
     this.address = address;
     this.kind = kind;
-    this.hasDeadline = endsAt !== Number.POSITIVE_INFINITY;
+    this.hasDeadline = perfDeadline !== Number.POSITIVE_INFINITY;
   }
 }
 

@@ -157,9 +157,9 @@ export class ConnectionMonitor {
     const endpoints = this.#session.connection.endpoints.value.map(parseEndpoint);
     for (let attempt = 0; attempt < endpoints.length; attempt += 1) {
       const at = endpoints[this.#endpoint % endpoints.length];
-      const endsAt = Math.min(call.endsAt, performance.now() + limits.endpointMs);
+      const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.endpointMs);
       try {
-        return await cluster.status({ ...call, endsAt, at });
+        return await cluster.status({ ...call, perfDeadline, at });
       } catch (error) {
         if (!(error instanceof MokvError) || error.code === 'PERMISSION_DENIED') throw error;
         this.#endpoint += 1;

@@ -49,8 +49,8 @@ export class ClusterPoll {
   async pollConnected(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const endsAt = this.#deadline(limits.firstMs);
-      const value = await client.cluster.status({ endsAt, signal });
+      const perfDeadline = this.#deadline(limits.firstMs);
+      const value = await client.cluster.status({ perfDeadline, signal });
       this.#first = { value, atMs: steadyTimeMs() };
       this.#publishConnection(undefined, 0);
       this.#leader = await this.#forwardedLeader(signal);
@@ -67,8 +67,8 @@ export class ClusterPoll {
     const { role, leaderId = '' } = this.#first?.value ?? {};
     if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
     try {
-      const endsAt = this.#deadline(limits.nodeMs);
-      const value = await this.#context.client.cluster.leaderStatus({ endsAt, signal });
+      const perfDeadline = this.#deadline(limits.nodeMs);
+      const value = await this.#context.client.cluster.leaderStatus({ perfDeadline, signal });
       return { value, atMs: steadyTimeMs() };
     } catch (error) {
       if (error instanceof MokvError) return undefined;
@@ -79,8 +79,11 @@ export class ClusterPoll {
   async pollPool(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const endsAt = this.#deadline(limits.poolMs);
-      this.#pool = { value: await client.gossip.members({ endsAt, signal }), atMs: steadyTimeMs() };
+      const perfDeadline = this.#deadline(limits.poolMs);
+      this.#pool = {
+        value: await client.gossip.members({ perfDeadline, signal }),
+        atMs: steadyTimeMs(),
+      };
       this.#publish();
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
@@ -95,9 +98,9 @@ export class ClusterPoll {
     const { client, intervalMs } = this.#context;
     const before = this.#nodes.get(id);
     const startedMs = performance.now();
-    const endsAt = this.#deadline(limits.nodeMs);
+    const perfDeadline = this.#deadline(limits.nodeMs);
     try {
-      const value = await client.cluster.statusAt(addr, { endsAt, signal });
+      const value = await client.cluster.statusAt(addr, { perfDeadline, signal });
       if (signal.aborted) return 0;
       const isConnected = before?.attempt.type === 'answered';
       const rttMs = isConnected ? performance.now() - startedMs : undefined;

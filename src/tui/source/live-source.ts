@@ -102,8 +102,8 @@ export class LiveSource {
   /** Fetches the ID and role of the node at `address`. Returns undefined on error or after a short timeout. */
   async nodeAt(address: string): Promise<{ nodeId: string; role: string } | undefined> {
     if (this.#store.getState().cluster.failure?.type === 'denied') return undefined;
-    const endsAt = performance.now() + limits.roleMs;
-    return this.#context.client.cluster.statusAt(address, { endsAt }).catch(() => undefined);
+    const perfDeadline = performance.now() + limits.roleMs;
+    return this.#context.client.cluster.statusAt(address, { perfDeadline }).catch(() => undefined);
   }
 
   /** Reads the full value, for copying or editing. */
@@ -251,7 +251,7 @@ function pollNodeInfo(context: SourceContext, id: string, signal: AbortSignal): 
 }
 
 function limitsOf(signal: AbortSignal) {
-  return { endsAt: performance.now() + limits.callMs, signal };
+  return { perfDeadline: performance.now() + limits.callMs, signal };
 }
 
 function addressOf({ getState }: SourceContext, id: string) {

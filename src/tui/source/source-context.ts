@@ -94,8 +94,8 @@ export async function waitForAclChange(
   while (!signal.aborted && performance.now() < endMs) {
     const waitMs = Math.max(intervalMs(), retryLimits.pollMsMin);
     try {
-      const endsAt = performance.now() + retryLimits.maxMs;
-      const { nodeId, rules } = await client.access.whoAmI({ endsAt, signal });
+      const perfDeadline = performance.now() + retryLimits.maxMs;
+      const { nodeId, rules } = await client.access.whoAmI({ perfDeadline, signal });
       const text = JSON.stringify(rules);
       if ((rulesByNode.get(nodeId) ?? text) !== text) break;
       rulesByNode.set(nodeId, text);

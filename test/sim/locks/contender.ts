@@ -151,7 +151,7 @@ export class Contender {
   async #acquire(): Promise<HeldLock | undefined> {
     const { rng, ttlMs, note, fail } = this.#world;
     const timeoutMs = rng.chance(0.2) ? rng.magnitude(100, 10 * ttlMs) : undefined;
-    const endsAt = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+    const perfDeadline = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
     const limit =
       timeoutMs && rng.chance(0.5) ? { deadline: Date.now() + timeoutMs } : { timeoutMs };
     try {
@@ -160,7 +160,7 @@ export class Contender {
       if (!(error instanceof MokvError)) throw error;
       note(this.name, 'gave up', error.message);
       const mayGiveUp = this.#lease === undefined || this.#isEvicted;
-      if (!mayGiveUp && performance.now() < endsAt - 1)
+      if (!mayGiveUp && performance.now() < perfDeadline - 1)
         fail('L3', `${this.name} stopped waiting: ${error.message}`);
       return undefined;
     }

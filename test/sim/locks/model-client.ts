@@ -98,8 +98,8 @@ export class ModelClient {
 
   async #call<Result>(options: CallOptions, request: Request<Result>): Promise<Result> {
     const { scheduler, cluster, rng, latencyMs } = this.#world;
-    const endsAt = deadlineOf(options);
-    const timeoutMs = endsAt === undefined ? this.#timeoutMs : remainingMs(endsAt);
+    const perfDeadline = deadlineOf(options);
+    const timeoutMs = perfDeadline === undefined ? this.#timeoutMs : remainingMs(perfDeadline);
     if (timeoutMs <= 0) throw new MokvError('DEADLINE_EXCEEDED', 'the deadline has expired');
     if (options.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
     const { promise, resolve } = Promise.withResolvers<Outcome<Result>>();

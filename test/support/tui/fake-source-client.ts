@@ -15,7 +15,7 @@ import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 type Failure = MokvError | 'hang' | undefined;
 
 interface Call {
-  readonly endsAt?: number | undefined;
+  readonly perfDeadline?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -226,10 +226,10 @@ export class FakeSourceClient implements SourceClient {
     return { ...item, expiresAtMs: undefined };
   }
 
-  async #answer(method: string, argument: string, { endsAt, signal }: Call): Promise<void> {
+  async #answer(method: string, argument: string, { perfDeadline, signal }: Call): Promise<void> {
     this.asked.push(argument === '' ? method : `${method} ${argument}`);
     const failure = this.failures.get(`${method} ${argument}`) ?? this.failures.get(method);
-    if (failure === 'hang') await silence(endsAt, signal);
+    if (failure === 'hang') await silence(perfDeadline, signal);
     else if (failure !== undefined) throw failure;
   }
 
@@ -291,13 +291,17 @@ function grouped(
   );
 }
 
-function silence(endsAt: number | undefined, signal: AbortSignal | undefined): Promise<never> {
+function silence(
+  perfDeadline: number | undefined,
+  signal: AbortSignal | undefined,
+): Promise<never> {
   return new Promise((_, reject) => {
     const end = (): void => {
       clearTimeout(timer);
       reject(new MokvError('DEADLINE_EXCEEDED', 'no answer in time'));
     };
-    const timer = endsAt === undefined ? undefined : setTimeout(end, endsAt - performance.now());
+    const timer =
+      perfDeadline === undefined ? undefined : setTimeout(end, perfDeadline - performance.now());
     signal?.addEventListener('abort', end, { once: true });
   });
 }

@@ -94,8 +94,8 @@ export async function commitPolicy(
   const versions = nodes.flatMap((node) => versionOf(node) ?? []);
   if (versions.length === 0) return undefined;
   // Leave time to write the files.
-  const endsAt = Math.ceil(performance.now() + (call.endsAt - performance.now()) / 3);
-  const result = await orFailure(access.commitPolicy(wanted, { ...call, endsAt }));
+  const perfDeadline = Math.ceil(performance.now() + (call.perfDeadline - performance.now()) / 3);
+  const result = await orFailure(access.commitPolicy(wanted, { ...call, perfDeadline }));
   if (!(result instanceof MokvError)) return Math.max(...versions);
   if (result.code === 'CANCELLED') throw result;
   await printWarning(

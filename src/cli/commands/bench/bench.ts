@@ -144,7 +144,10 @@ async function openGrpcJs(run: Run, load: Load): Promise<Driver & Disposable> {
 
 /** Deletes the benchmark keys. Ignores interrupts, but times out if the cluster has no leader. */
 async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<void> {
-  const call = { endsAt: performance.now() + limits.cleanUpMs, patienceMs: run.options.timeout };
+  const call = {
+    perfDeadline: performance.now() + limits.cleanUpMs,
+    patienceMs: run.options.timeout,
+  };
   const result = await orFailure(client.deleteRange({ prefix }, call));
   if (!(result instanceof MokvError)) return;
   const deleteCommand = `mokv delete --prefix ${shellWord(prefix)}`;

@@ -106,7 +106,7 @@ async function readManagedRotation(run: RotateRun, directory: string) {
   return withClient(await withDefaultIdentity(run, directory), ({ access }, call) =>
     access.getRotation({
       ...call,
-      endsAt: Math.min(call.endsAt, performance.now() + limits.probeMs),
+      perfDeadline: Math.min(call.perfDeadline, performance.now() + limits.probeMs),
     }),
   );
 }

@@ -40,10 +40,10 @@ export async function surveyMembers(
 ): Promise<Survey> {
   const { servers } = await cluster.status(call);
   // A member that hangs must leave time for the calls that follow.
-  const endsAt = Math.ceil((performance.now() + call.endsAt) / 2);
+  const perfDeadline = Math.ceil((performance.now() + call.perfDeadline) / 2);
   const targets = servers.map(({ id, addr }) => ({ id: id ?? '', at: parseEndpoint(addr ?? '') }));
   const outcomes = await callEach(targets, async ({ id, at }) => {
-    const status = await access.getRotation({ ...call, endsAt, at });
+    const status = await access.getRotation({ ...call, perfDeadline, at });
     if (status.nodeId === id) return { id, at, status };
     throw new MokvError('UNAVAILABLE', `${status.nodeId} is at its address`);
   });

@@ -39,7 +39,7 @@ export async function awaitProgress(
 ): Promise<NodeProgress[]> {
   for (;;) {
     const nodes = await pollProgress(cluster, goal, call);
-    const isLate = performance.now() + limits.pauseMs + limits.roundMs > call.endsAt;
+    const isLate = performance.now() + limits.pauseMs + limits.roundMs > call.perfDeadline;
     if (isLate || nodes.every(({ lacks }) => lacks === null)) return nodes;
     await delay(limits.pauseMs);
   }

@@ -258,13 +258,13 @@ async function waitUntilReady(
 ): Promise<void> {
   const credentials = await readCredentials(rootFilesIn(directory));
   const client = new KvClient(endpointsOf(nodes).map(parseEndpoint), credentials);
-  const endsAt = performance.now() + limits.readyMs;
+  const perfDeadline = performance.now() + limits.readyMs;
   try {
     for (;;) {
-      const call = { endsAt: performance.now() + limits.attemptMs, signal };
+      const call = { perfDeadline: performance.now() + limits.attemptMs, signal };
       const missing = await notReadyReason(client, nodes.length, call);
       if (missing === undefined) return;
-      if (performance.now() > endsAt) {
+      if (performance.now() > perfDeadline) {
         const waited = `${limits.readyMs / 1000} s`;
         throw new MokvError('UNHEALTHY', `the cluster was not ready after ${waited}: ${missing}`);
       }
@@ -279,7 +279,7 @@ async function waitUntilReady(
 async function notReadyReason(
   { cluster }: KvClient,
   count: number,
-  call: { readonly endsAt: number; readonly signal: AbortSignal },
+  call: { readonly perfDeadline: number; readonly signal: AbortSignal },
 ): Promise<string | undefined> {
   try {
     const { servers } = await cluster.leaderStatus(call);

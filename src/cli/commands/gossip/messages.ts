@@ -69,15 +69,15 @@ export const queryCommand = defineCommand({
 
 /** Prints each event as it arrives. Without --follow, exits successfully when --timeout elapses. */
 async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
-  await withClient(run, async ({ gossip }, { endsAt, signal }) => {
-    const until = run.options.follow ? Number.POSITIVE_INFINITY : endsAt;
+  await withClient(run, async ({ gossip }, { perfDeadline, signal }) => {
+    const until = run.options.follow ? Number.POSITIVE_INFINITY : perfDeadline;
     try {
-      for await (const event of gossip.events({ endsAt: until, signal })) {
+      for await (const event of gossip.events({ perfDeadline: until, signal })) {
         await printData(run, { text: eventText(event), record: eventRecord(event) });
       }
     } catch (error) {
       const isTimeout = hasCode(error, 'DEADLINE_EXCEEDED');
-      if (!isTimeout || performance.now() < endsAt - limits.earlyMs) throw error;
+      if (!isTimeout || performance.now() < perfDeadline - limits.earlyMs) throw error;
     }
   });
 }

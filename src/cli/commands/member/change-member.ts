@@ -51,7 +51,7 @@ async function addWithProgress(
   const reportWaiting = ({ message, hint }: MokvError): void => {
     if (message === lastMessage) return;
     lastMessage = message;
-    const seconds = Math.round((call.endsAt - performance.now()) / 1000);
+    const seconds = Math.round((call.perfDeadline - performance.now()) / 1000);
     void printNote(run, `${message}; waiting ${seconds} s for it to start`, hint);
   };
   try {
@@ -103,7 +103,8 @@ async function removeAndWarn(
 ): Promise<mokv.v1.StatusResponse | undefined> {
   const quick = {
     ...call,
-    endsAt: performance.now() + Math.min(limits.statusMs, (call.endsAt - performance.now()) / 4),
+    perfDeadline:
+      performance.now() + Math.min(limits.statusMs, (call.perfDeadline - performance.now()) / 4),
   };
   const [own, any] = await Promise.all(
     [cluster.relayedStatus(id, quick), cluster.status(quick)].map((status) =>
@@ -167,8 +168,8 @@ async function showCatchingUp(
 ): Promise<void> {
   if (!showsProgress(run, run.options)) return;
   while (!signal.aborted) {
-    const endsAt = performance.now() + limits.statusMs;
-    const status = await orFailure(cluster.leaderStatus({ endsAt, signal }));
+    const perfDeadline = performance.now() + limits.statusMs;
+    const status = await orFailure(cluster.leaderStatus({ perfDeadline, signal }));
     // Skip the update if the leader is unreachable or the user lacks permission to read its status.
     if (!(status instanceof MokvError)) {
       const peer = status.peers.find((one) => one.id === id);

@@ -139,8 +139,10 @@ async function drainNode(run: Run, id?: string): Promise<void> {
   await actOnNodes(run, id, async (client, call) => {
     await client.cluster.drain(true, call);
     // Check afterward, so that the last of several concurrent drains sees the others.
-    const endsAt = Math.min(call.endsAt, performance.now() + limits.voterCheckMs);
-    view = await fetchClusterView(client, { endsAt, signal: call.signal }).catch(ignoreMokvError);
+    const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.voterCheckMs);
+    view = await fetchClusterView(client, { perfDeadline, signal: call.signal }).catch(
+      ignoreMokvError,
+    );
     return { text: 'drained', record: { drained: true } };
   });
   if (view) await warnIfNoVoterIsLeft(run, view);

@@ -74,7 +74,7 @@ async function switchTokens(
   const { enabled } = change;
   // Ask the nodes first, because the change may lock the caller out.
   const outcomes = await callEveryNode(run, ({ access }, call) =>
-    access.whoAmI({ ...call, endsAt: performance.now() + limits.responseTimeoutMs }),
+    access.whoAmI({ ...call, perfDeadline: performance.now() + limits.responseTimeoutMs }),
   );
   const overridden = successesOf(outcomes)
     // A node of release 0.3 doesn't report the setting, but accepts tokens only because of it.

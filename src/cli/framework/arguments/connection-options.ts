@@ -59,7 +59,7 @@ export function withClient<Result>(
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
   const { timeout, note } = run.options;
-  const call = { endsAt: performance.now() + timeout, signal: run.signal, note };
+  const call = { perfDeadline: performance.now() + timeout, signal: run.signal, note };
   return withOpenClient(run, (client) => use(client, call));
 }
 

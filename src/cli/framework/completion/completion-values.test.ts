@@ -53,6 +53,6 @@ function setKeys(...keys: readonly string[]): void {
   for (const key of keys) world.cluster.store.put(key, '');
 }
 
-function soon(): { readonly endsAt: number; readonly signal: undefined } {
-  return { endsAt: performance.now() + 10_000, signal: undefined };
+function soon(): { readonly perfDeadline: number; readonly signal: undefined } {
+  return { perfDeadline: performance.now() + 10_000, signal: undefined };
 }

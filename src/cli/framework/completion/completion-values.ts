@@ -143,7 +143,7 @@ async function queryCluster(
     // Compute the deadline only after the client library has loaded, because loading it can take longer than the
     // timeout on a busy machine.
     return await withClient(withOptions(context, { ...given, timeout }), (client, { signal }) =>
-      query(client, { endsAt: performance.now() + timeout, signal }),
+      query(client, { perfDeadline: performance.now() + timeout, signal }),
     );
   } catch {
     return toCompletion([]);

@@ -91,7 +91,7 @@ export class Redeemer {
     request: mokv.v1.IRedeemInvitationRequest,
   ): Promise<mokv.v1.RedeemInvitationResponse | MokvError> {
     const connection = connect(this.#token, address);
-    const call = { endsAt: performance.now() + limits.callMs, signal: this.#signal };
+    const call = { perfDeadline: performance.now() + limits.callMs, signal: this.#signal };
     let isSent = false;
     try {
       await connection.ready(call);

@@ -45,7 +45,7 @@ export async function refreshMemberFiles(
         { path: pathOf(memberFileNames.policy), content: policy, mode: 0o644 },
       );
     if (gossipKeyFile !== pathOf(memberFileNames.gossipKeys)) return;
-    const call = { endsAt: performance.now() + limits.keysMs, signal };
+    const call = { perfDeadline: performance.now() + limits.keysMs, signal };
     const answer = (await client.gossip.keys('list', new Uint8Array(), call)).find(({ ok }) => ok);
     if (answer !== undefined) await writeKeyFile(gossipKeyFile, toKeyring(answer));
   } catch (error) {

@@ -77,8 +77,8 @@ export async function* listEntries(
 }
 
 /** Converts the command's deadline to a timeout, which excludes the time spent waiting for the output to be read. */
-function remainingMs({ endsAt }: ListRequest): number | undefined {
-  return endsAt && Math.max(Math.ceil(endsAt - performance.now()), 1);
+function remainingMs({ perfDeadline }: ListRequest): number | undefined {
+  return perfDeadline && Math.max(Math.ceil(perfDeadline - performance.now()), 1);
 }
 
 /**
@@ -87,13 +87,13 @@ function remainingMs({ endsAt }: ListRequest): number | undefined {
  */
 async function checkAfter(
   client: KvClient,
-  { after = '', consistency, endsAt, signal }: ListRequest,
+  { after = '', consistency, perfDeadline, signal }: ListRequest,
 ): Promise<void> {
   if (!mayBeInexact(after)) return;
   const prefix = after.slice(0, after.indexOf('\ufffd'));
   for await (const entry of client.rangeAll(
     { prefix },
-    { keysOnly: true, consistency, endsAt, signal },
+    { keysOnly: true, consistency, perfDeadline, signal },
   )) {
     if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
     throw new MokvError(

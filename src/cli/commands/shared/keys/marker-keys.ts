@@ -47,12 +47,12 @@ export async function setMarker(
   key: string,
   options: SetOptions,
 ): Promise<SetResult> {
-  const { requestId, signal, endsAt, condition } = options;
+  const { requestId, signal, perfDeadline, condition } = options;
   const value = new Uint8Array(0);
   if (condition?.type === 'revision') {
     // Checking the value with a separate read is safe, because the revision condition fails the write if the key
     // changes in between.
-    const item = await client.find(key, { signal, endsAt });
+    const item = await client.find(key, { signal, perfDeadline });
     if (item?.modRevision === condition.revision && item.value.length > 0)
       throw missingValueError(key);
     return client.set(key, value, { ...options, ifEmpty: false });
@@ -61,7 +61,7 @@ export async function setMarker(
   return writeMarkers(
     client,
     { compares: [], success, failure: [] },
-    { requestId, signal, endsAt },
+    { requestId, signal, perfDeadline },
     (ifEmpty) =>
       ifEmpty || requestId || condition
         ? client.set(key, value, { ...options, ifEmpty })

@@ -20,7 +20,7 @@ export function mayListUsers({ rules }: mokv.v1.WhoAmIResponse): boolean {
 export async function noteDueCredentials(run: Run): Promise<void> {
   if (run.options.quiet || isJson(run.options.output)) return;
   const findings = await withClient(run, async ({ access }, { signal }) => {
-    const call = { signal, endsAt: performance.now() + limits.responseTimeoutMs };
+    const call = { signal, perfDeadline: performance.now() + limits.responseTimeoutMs };
     const caller = await access.whoAmI(call);
     if (!mayListUsers(caller)) return [];
     const { subjects } = await access.listSubjects(call);
