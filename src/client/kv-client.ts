@@ -217,10 +217,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isMilliseconds);
-      const granted = await confirm(() =>
+      const grant = await confirm(() =>
         this.#writes.unary(keysService.grantLease, { ttlMs }, call),
       );
-      const [oldest = 0] = this.#grants.set(granted.leaseId, granted).keys();
+      const granted = grant.response;
+      const [oldest = 0] = this.#grants.set(granted.leaseId, grant).keys();
       if (this.#grants.size > grantsMax) this.#grants.delete(oldest);
       return { id: granted.leaseId, ttlMs: granted.ttlMs, revision: granted.revision };
     });

@@ -89,6 +89,9 @@ export class Http2Session {
     // Destroy the socket on error. After a "certificate required" TLS alert, Node.js would otherwise wait forever for
     // the socket to flush.
     this.#socket.once('error', () => this.#socket.destroy());
+    this.#socket.once('lookup', (_error, first) => {
+      this.#ip = first;
+    });
     this.#socket.once('connect', () => {
       this.#ip = this.#socket.remoteAddress;
     });

@@ -1,5 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { type Confirmation, confirm, type KeepLease, keepLeaseAlive } from './lease-keeper.ts';
 
@@ -74,6 +75,16 @@ it('outlasts a lost response', async () => {
     .mockImplementationOnce(hang);
   const outcome = start(keep);
   await vi.advanceTimersByTimeAsync(3 * ttlMs);
+  expect(outcome.ended).toBeUndefined();
+});
+
+it('survives a clock step right after a superseded renewal has timed out', async () => {
+  const late = () => within(6500).then(() => Promise.reject(new MokvError('UNAVAILABLE', 'late')));
+  const keep = vi.fn(async () => ttlMs);
+  const outcome = start(keep.mockResolvedValueOnce(ttlMs).mockImplementationOnce(late));
+  await vi.advanceTimersByTimeAsync(9840);
+  vi.setSystemTime(Date.now() + 60_000);
+  await vi.advanceTimersByTimeAsync(ttlMs);
   expect(outcome.ended).toBeUndefined();
 });
 

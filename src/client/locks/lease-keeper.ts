@@ -2,6 +2,7 @@ import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { type Instant, SteadyClock } from '../../shared/time/steady-clock.ts';
+import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { LeaseState, type Role } from './lease-state.ts';
@@ -19,10 +20,11 @@ export interface Confirmation {
 /** Sends a grant or renewal, and notes when. */
 export async function confirm<Response extends { readonly ttlMs: number }>(
   request: () => Promise<Response>,
-): Promise<Response & Confirmation> {
+): Promise<Confirmation & { readonly response: Response }> {
   const clock = new SteadyClock();
   const sent = clock.now();
-  return { ...(await request()), sent, clock };
+  const response = await request();
+  return { ttlMs: response.ttlMs, sent, clock, response };
 }
 
 /** Renews a lease until it is disposed or lost. `LeaseState` makes the decisions. */
@@ -112,8 +114,7 @@ export class LeaseKeeper implements Disposable {
       if (this.stopped.aborted) return;
       const now = this.#clock.now();
       if (isOutage(error) || hasCode(error, 'RESOURCE_EXHAUSTED')) {
-        this.#failure ??= error;
-        this.#state.onRenewalFailed(now);
+        if (this.#state.onRenewalFailed(sent, now)) this.#failure ??= error;
       } else {
         this.isGoneAfterOutage = hasCode(error, 'NOT_FOUND') && !this.#state.isInContact(now);
         this.#lose(error);
@@ -151,8 +152,9 @@ export async function keepLeaseAlive(
   }
 }
 
-/** Whether a call failed because it could not reach a working cluster. */
+/** Whether a call could not reach a working cluster. Not so if every server turned it away, as when tokens are off. */
 export function isOutage(error: unknown): error is MokvError {
+  if (error instanceof MokvError && isIncompatible(error)) return false;
   return (
     canResume(error) || hasCode(error, 'DEADLINE_EXCEEDED') || hasCode(error, 'OUTCOME_UNKNOWN')
   );

@@ -79,9 +79,12 @@ export class LeaseState {
     if (sent.steadyMs >= this.#confirmed.steadyMs) this.#confirmed = sent;
   }
 
-  onRenewalFailed(now: Instant): void {
+  /** Returns false, and ignores the failure, if a later renewal has succeeded. */
+  onRenewalFailed(sent: Instant, now: Instant): boolean {
     this.#inFlight -= 1;
+    if (sent.steadyMs < this.#confirmed.steadyMs) return false;
     this.onOutOfContact(now);
+    return true;
   }
 
   /** Call when any of the owner's requests could not reach the cluster. */

@@ -1,5 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
+import { startNode } from '../../node/embed.ts';
+import { formatHostPort } from '../../shared/net/host-port.ts';
+import { connect } from '../connect.ts';
 import { lock } from './lock.ts';
 
 const node = nodeForEachTest();
@@ -19,4 +22,22 @@ it('keeps a lock whose key has become unreadable, and retries less and less ofte
   await node.permitReading(['']);
   await node.kv.delete(held.key);
   await expect.poll(() => held.lost.reason?.message).toContain('was deleted');
+});
+
+it('ends a wait once tokens are disabled', async () => {
+  await using embedded = await startNode();
+  const root = await embedded.connect();
+  await root.access.setTokenAuth({ enabled: true });
+  const grant = ['produce', 'consume'].map((action) => ({ action, object: '*' }));
+  await root.access.changeSubject({ name: 'app', add: true, grant });
+  const { secret } = await root.access.createToken({ user: 'app', ttlMs: 0 });
+  await using app = await connect(formatHostPort(embedded.address), {
+    ca: embedded.certificates.ca,
+    token: secret,
+  });
+  await using _held = await lock(root, 'l');
+  const waiting = lock(app, 'l', { ttlMs: 1000 }).catch((error: unknown) => error);
+  await expect.poll(() => root.count({ prefix: 'l/' })).toMatchObject({ count: 2 });
+  await root.access.setTokenAuth({ enabled: false });
+  expect(await waiting).toMatchObject({ message: expect.stringContaining('tokens are disabled') });
 });

@@ -83,31 +83,45 @@ export class Waiter {
     const client = this.#client;
     const { ttlMs, perfDeadline, signal } = this.#options;
     const lease = await confirm(() => client.grantLease(ttlMs, { perfDeadline, signal }));
-    this.#keeper = new LeaseKeeper((call) => client.keepLease(lease.id, call), lease, 'waiter');
-    return { key: `${this.#contender.name}/${lease.id}`, leaseId: lease.id, keeper: this.#keeper };
+    const { id } = lease.response;
+    this.#keeper = new LeaseKeeper((call) => client.keepLease(id, call), lease, 'waiter');
+    return { key: `${this.#contender.name}/${id}`, leaseId: id, keeper: this.#keeper };
   }
 
   async #waitUntilFirst(place: Place, signal: AbortSignal): Promise<number> {
-    const { name, onBlocked } = this.#contender;
     const { key, keeper } = place;
     let created = await this.#enqueue(place, signal);
+    for (let isRepeat = false; ; isRepeat = true) {
+      const own = await this.#outwaitOthers(key, created, signal);
+      created ??= own;
+      if (own === undefined && keeper.isInContact) throw keyLostError(key);
+      if (own !== undefined && keeper.tryHold()) return own;
+      // Only a renewal can show how long the lease will last, or that a missing key has expired with it.
+      await keeper.regainContact(signal);
+      // The queue is read again after that, but only once, because on a slow cluster each read outdates the renewal.
+      if (isRepeat && own !== undefined && keeper.tryHold()) return own;
+    }
+  }
+
+  /** Resolves with the key's create revision once it is first in the queue, or with undefined if it is gone. */
+  async #outwaitOthers(
+    key: string,
+    created: number | undefined,
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const { name, onBlocked } = this.#contender;
     for (;;) {
       const { entries, revision } = await this.#retry(signal, () =>
         this.#client.range({ prefix: `${name}/` }, { keysOnly: true, signal }),
       );
       const { own, before } = findPlace(entries, key, created);
-      created ??= own?.createRevision;
-      if (before !== undefined) {
-        onBlocked?.(before);
-        const watch = { key: before.key, at: revision, signal };
-        await waitUntilDeleted(this.#client, watch, this.#contact).catch((error: unknown) => {
-          // The watch may have missed the deletion, so read the queue again.
-          if (!hasCode(error, 'COMPACTED')) throw error;
-        });
-      } else if (own === undefined && keeper.isInContact) throw keyLostError(key);
-      else if (own !== undefined && keeper.tryHold()) return own.createRevision;
-      // Only a renewal can show how long the lease will last, or that a missing key has expired with it.
-      else await keeper.regainContact(signal);
+      if (before === undefined) return own?.createRevision;
+      onBlocked?.(before);
+      const watch = { key: before.key, at: revision, signal };
+      await waitUntilDeleted(this.#client, watch, this.#contact).catch((error: unknown) => {
+        // The watch may have missed the deletion, so read the queue again.
+        if (!hasCode(error, 'COMPACTED')) throw error;
+      });
     }
   }
 

@@ -151,6 +151,10 @@ describe('a waiter in an outage', () => {
   });
 });
 
+it('grantLease returns revision 0 on an empty store', async () => {
+  expect(await context.client().grantLease(1000)).toEqual({ id: 1, ttlMs: 1000, revision: 0 });
+});
+
 it('keepLeaseAlive counts from the grant, whatever the timeout of the client', async () => {
   const client = context.client([0], { timeoutMs: Number.POSITIVE_INFINITY });
   const { id } = await client.grantLease(1000);

@@ -143,7 +143,8 @@ export class Route {
     if (others.length === 0) return first;
     const reasons = joinMessages(failures);
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
-    const metadata = refused ? { refused } : undefined;
+    const shared = failures.every(isIncompatible) ? first.metadata : undefined;
+    const metadata = refused ? { refused } : shared;
     const { hint } =
       failures.find(isWrongCluster) ??
       failures.find(isIncompatible) ??

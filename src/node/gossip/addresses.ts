@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/files/file-error.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type HostPort, isWildcardAddress } from '../../shared/net/host-port.ts';
 import { type Addresses, resolver } from '../../shared/net/resolver.ts';
@@ -110,7 +111,11 @@ export async function resolveEndpoints(
 
 /** `family` is 4, 6 or, for both, 0. */
 async function resolveFamily(host: string, family: number): Promise<Addresses> {
-  const usable = (await resolver.resolve(host)).filter((one) => !family || one.family === family);
+  const all = await resolver.resolve(host).catch((error: unknown) => {
+    if (family === 0 || errnoCodeOf(error) !== 'ENOTFOUND') throw error;
+    return [];
+  });
+  const usable = all.filter((one) => !family || one.family === family);
   // The shared result omits a family for which this machine has only a loopback address.
   return usable.length > 0 ? usable : resolver.resolve(host, { family });
 }

@@ -97,6 +97,18 @@ describe('Resolver', () => {
     }
   });
 
+  it('looks up a name that timed out once before the names that keep timing out', async () => {
+    const { ask, finish, lookUp, hosts } = create();
+    for (const host of ['dead1', 'dead2', 'dead1', 'dead2', 'blip']) await lookUp(host, [], 5000);
+    await vi.advanceTimersByTimeAsync(2000);
+    for (const host of ['dead1', 'dead2', 'blip']) {
+      void ask(host);
+      await vi.advanceTimersByTimeAsync(1);
+    }
+    await finish('dead1', [], 5000);
+    expect(hosts()).toEqual(['blip']);
+  });
+
   it('returns the address that failed most recently last', async () => {
     const { resolver, lookUp } = create();
     const ips = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];

@@ -46,7 +46,8 @@ export class Resolver {
   /** Least recently used first. */
   readonly #names = new Map<string, NameState>();
   /** Runs the lookups of names that timed out last time, so that together they occupy only one thread. */
-  readonly #inSlowLane = serialQueue();
+  readonly #slowLane = serialQueue();
+  readonly #slowLookups: { readonly failures: number; run(): Promise<void> }[] = [];
 
   constructor(lookUp = systemLookup, now = () => performance.now()) {
     this.#lookUp = lookUp;
@@ -65,7 +66,7 @@ export class Resolver {
     if (usedMs - finishedMs >= pauseMs) {
       const refresh = () => this.#refresh(state, family);
       state.lookup ??= {
-        done: failure?.isSlow ? this.#inSlowLane(refresh) : refresh(),
+        done: failure?.isSlow ? this.#inSlowLane(failure.count, refresh) : refresh(),
         sinceMs: usedMs,
       };
     }
@@ -101,6 +102,20 @@ export class Resolver {
       const isSlow = failure?.isSlow ?? (lookup && now - lookup.sinceMs >= limits.slowMs);
       const reason = isSlow ? 'timed out' : failure?.error.message;
       return reason && now - usedMs < limits.reportMs ? [{ host, reason }] : [];
+    });
+  }
+
+  /** The name with the fewest failures goes first, so that one lost query doesn't put it behind all dead names. */
+  #inSlowLane(failures: number, refresh: () => Promise<void>): Promise<void> {
+    const waiting = this.#slowLookups;
+    return new Promise((resolve) => {
+      waiting.push({ failures, run: () => refresh().then(resolve) });
+      void this.#slowLane(async () =>
+        waiting
+          .sort((a, b) => a.failures - b.failures)
+          .shift()
+          ?.run(),
+      );
     });
   }
 

@@ -96,7 +96,10 @@ export function sidePaneProps(
 function logTimeRemark(state: DashboardState): string | false {
   const { value, atMs = 0 } = state.raft.latest ?? {};
   const newest = value?.entries.findLast(({ committed }) => committed)?.index ?? 0;
-  return newest > (shownCluster(state)?.commitIndex ?? newest) && `at ${formatTimeOfDay(atMs)}`;
+  return (
+    newest > (shownCluster(state)?.commitIndex ?? newest) &&
+    `at ${formatTimeOfDay(atMs + state.stepMs)}`
+  );
 }
 
 /** Returns the error or empty-list message, limited to two lines if there are rows to show. */

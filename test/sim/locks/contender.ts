@@ -172,9 +172,10 @@ export class Contender {
     if (id === undefined) return;
     note(this.name, 'queued again');
     if (cluster.has(id)) fail('L3', `${this.name} gave up its place, although its lease exists`);
-    const hasStepped = scheduler.now - this.#steppedMs < 1.5 * ttlMs;
+    const hasDoubt =
+      scheduler.now - Math.max(this.#steppedMs, this.client.timedOutMs) < 1.5 * ttlMs;
     const isRecent = scheduler.now - (this.#evicted?.atMs ?? 0) < ttlMs;
-    if (this.#isEvicted && isRecent && this.#isHealthy && !hasStepped)
+    if (this.#isEvicted && isRecent && this.#isHealthy && !hasDoubt)
       fail('L3', `${this.name} queued again after its lease was revoked`);
   }
 }

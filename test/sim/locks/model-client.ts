@@ -22,6 +22,8 @@ export class ModelClient {
   isCut = false;
   /** The probability that a response is lost. */
   lossRate = 0;
+  /** When a call last timed out, which can be long after its response was lost. */
+  timedOutMs = Number.NEGATIVE_INFINITY;
   /** The leases that this client was granted, oldest first. */
   readonly leases: number[] = [];
   /** Called with the time at which a renewal was sent, once its caller has the outcome. */
@@ -127,6 +129,7 @@ export class ModelClient {
       resolve({ error: new MokvError('CANCELLED', 'interrupted') }),
     );
     const timer = setTimeout(() => {
+      this.timedOutMs = scheduler.now;
       const isUnknown = request.isWrite && applied;
       resolve({ error: isUnknown ? new MokvError('OUTCOME_UNKNOWN', 'lost') : unreachable() });
     }, timeoutMs);

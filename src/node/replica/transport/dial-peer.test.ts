@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, setDefaultAutoSelectFamily } from 'node:net';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { fakeDns } from '../../../../test/support/fake-dns.ts';
 import { until } from '../../../../test/support/poll.ts';
@@ -124,6 +124,20 @@ describe('a peer with a host name', () => {
       expect(three.requests).toEqual([]);
     },
   );
+
+  it('is reached if its first address refuses, and Node.js tries only one', async ({
+    onTestFinished,
+  }) => {
+    setDefaultAutoSelectFamily(false);
+    onTestFinished(() => setDefaultAutoSelectFamily(true));
+    const [one, two] = [await peers.start('n1'), await peers.start('n2')];
+    const address = `${fakeDns().add(['127.0.0.2', '127.0.0.1'])}:${parseEndpoint(two.address).port}`;
+    await until('a request', () => {
+      one.transport.send(heartbeat(one, { id: 'n2', address }, 1));
+      return some(two.requests);
+    });
+    expect(two.requests).not.toEqual([]);
+  });
 
   it('is reported with its lookup if that times out', async () => {
     const one = await peers.start('n1', { settings: { rpcTimeoutMs: 50 } });

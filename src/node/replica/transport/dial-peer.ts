@@ -171,6 +171,9 @@ async function withConnection<Result>(
     socket.destroy(new Error(`${step} timed out`));
   });
   let ip: string | undefined;
+  socket.once('lookup', (_error, first) => {
+    ip = first;
+  });
   try {
     signal.throwIfAborted();
     await once(socket, 'connect');
@@ -180,7 +183,7 @@ async function withConnection<Result>(
     return await use(socket);
   } catch (error) {
     socket.destroy();
-    // Node.js skips only the addresses that don't accept the connection, not those of a hung or wrong server.
+    // At best, Node.js skips the addresses that don't accept the connection, and not those of a hung or wrong server.
     resolver.demote(host, ip);
     throw error;
   }

@@ -10,6 +10,7 @@ import { clusterHeader } from '../../../api/cluster-header.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
+import { Slices } from '../../runtime/pacer/pacer.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 stallProofClockForFile();
@@ -219,6 +220,8 @@ it('keeps the floors of the pool free, unless the store exceeds its budget', asy
 
 it('counts the values that a sorted range copies, even if it returns only keys', async () => {
   exhaustProcess();
+  // Memory is counted when a time slice ends, and a fast machine scans these keys in one.
+  using _ = vi.spyOn(Slices.prototype, 'isOver').mockReturnValue(true);
   server.node.putAll(Array.from({ length: 8000 }, (_, key) => [`${key}`, value.subarray(0, 1900)]));
   const session = await connected();
   const sortedBy = (sortTarget: number) =>
