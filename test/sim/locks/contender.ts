@@ -29,8 +29,6 @@ export class Contender {
   #checkedAtMs = 0;
   /** When the machine woke from a freeze, until a renewal sent after that has ended. */
   #thawedMs: number | undefined;
-  /** Whether that renewal has been sent. */
-  #isRenewing = false;
 
   constructor(world: World, name: string) {
     const { scheduler, rng, latencyMs } = world;
@@ -40,13 +38,10 @@ export class Contender {
     const timeoutMs = rng.magnitude(latencyMs + 200, 120_000);
     this.client = new ModelClient(world, this.host, name, timeoutMs);
     this.client.onGrant = () => this.#checkRequeue();
-    this.client.onRenewal = () => {
-      this.#isRenewing = true;
-    };
     this.client.onRenewalEnded = (sentMs) => {
-      if (this.#thawedMs === undefined || sentMs < this.#thawedMs) return;
-      this.#thawedMs = undefined;
-      this.#checkedAtMs = Math.max(this.#checkedAtMs, scheduler.now + checkMs);
+      if (this.#thawedMs === undefined) return;
+      this.#checkedAtMs = scheduler.now + checkMs;
+      if (sentMs >= this.#thawedMs) this.#thawedMs = undefined;
     };
   }
 
@@ -55,7 +50,7 @@ export class Contender {
     if (this.#held === undefined || this.#held.lost.aborted || this.#isEvicted) return false;
     const { now } = this.#world.scheduler;
     const isChecking =
-      now < this.#checkedAtMs || (this.#thawedMs !== undefined && this.#isRenewing);
+      now < this.#checkedAtMs || (this.#thawedMs !== undefined && this.client.renewals > 0);
     return !this.host.isAsleep && !isChecking;
   }
 
@@ -82,7 +77,7 @@ export class Contender {
     this.host.sleep(how, ms, () => {
       const { now } = this.#world.scheduler;
       this.#checkedAtMs = now + checkMs;
-      if (how === 'freeze') [this.#thawedMs, this.#isRenewing] = [now, false];
+      if (how === 'freeze') this.#thawedMs = now;
       end();
     });
   }

@@ -28,7 +28,8 @@ export class ModelClient {
   readonly leases: number[] = [];
   /** Called with the time at which a renewal was sent, once its caller has the outcome. */
   onRenewalEnded: (sentMs: number) => void = () => undefined;
-  onRenewal: () => void = () => undefined;
+  /** The number of renewals in flight. */
+  renewals = 0;
   onGrant: () => void = () => undefined;
   readonly #world: World;
   readonly #host: Host;
@@ -51,10 +52,13 @@ export class ModelClient {
   }
 
   keepLease(leaseId: number, options: CallOptions) {
-    this.onRenewal();
+    this.renewals += 1;
     const sentMs = this.#world.scheduler.now;
     const apply = () => this.#world.cluster.renew(leaseId);
-    return this.#call(options, { leaseId, apply }).finally(() => this.onRenewalEnded(sentMs));
+    return this.#call(options, { leaseId, apply }).finally(() => {
+      this.renewals -= 1;
+      this.onRenewalEnded(sentMs);
+    });
   }
 
   revokeLease(id: number, options: CallOptions) {
