@@ -260,3 +260,11 @@ describe('the nodes pane', () => {
     expect(rowOf('n2', results)).toBe(`! follower alive 90 10 ${cause}`);
   });
 });
+
+it("notes the cluster's clock only if it differs from this machine's", () => {
+  const offsetOf = (aheadMs: number) => {
+    const first = { ...leader, wallClockMs: nowMs + aheadMs };
+    return buildClusterState(heardOf({ first, nodes: {} }), nowMs).clockOffsetMs;
+  };
+  expect([offsetOf(-500), offsetOf(3_600_000)]).toEqual([undefined, expect.closeTo(3_600_000, -4)]);
+});

@@ -22,6 +22,8 @@ const limits = {
   busySeconds: 5,
   /** Round-trip time at which a node counts as remote. Round trips within a region are shorter. */
   farMs: 50,
+  /** A smaller difference between two machines' clocks may be the delay of the response. */
+  skewMs: 1000,
 } as const;
 
 type Status = mokv.v1.StatusResponse;
@@ -53,8 +55,10 @@ export function buildClusterState(results: PollResults, nowMs: number, stepMs = 
   const commitIndex =
     leader?.commitIndex ??
     Math.max(status.commitIndex, ...others.map(([, one]) => one.commitIndex));
+  const offsetMs = status.wallClockMs && status.wallClockMs - receivedAtMs(results, status);
   return {
     atMs: nowMs,
+    ...(offsetMs && Math.abs(offsetMs - stepMs) > limits.skewMs && { clockOffsetMs: offsetMs }),
     clusterId: status.clusterId,
     connectedId: results.first.value.nodeId,
     leaderId: status.leaderId === '' ? undefined : status.leaderId,

@@ -47,7 +47,7 @@ export class NodeStreams {
       const call = { at: this.#at, signal };
       for await (const bucket of client.cluster.stats({ seconds, follow: true }, call)) {
         this.#failures.load = 0;
-        this.#lastSecond = Math.max(this.#lastSecond, bucket.second);
+        this.#lastSecond = bucket.second;
         updates.addBucket(this.#id, toLoadBucket(bucket));
       }
       return retryLimits.initialMs;

@@ -13,7 +13,14 @@ import {
   withFilterHighlight,
 } from '../lists/table.ts';
 import { timelineColumns } from '../lists/timeline.ts';
-import { keysQuery, shownAtMs, shownCluster, shownTimeline, showsValues } from './selectors.ts';
+import {
+  clusterOffsetMs,
+  keysQuery,
+  shownAtMs,
+  shownCluster,
+  shownTimeline,
+  showsValues,
+} from './selectors.ts';
 import { readAtMs } from './staleness.ts';
 import type { DashboardState, ListView } from './state.ts';
 import { revisionTimeLookup } from './time-or-revision.ts';
@@ -45,7 +52,7 @@ interface TableWindow {
 export function buildList(state: DashboardState, view: ListView): List {
   const cluster = shownCluster(state);
   const nowMs = shownAtMs(state);
-  const { stepMs } = state;
+  const stepMs = clusterOffsetMs(state);
   const leasesAtMs = Math.min(nowMs, readAtMs(state, 'leases'));
   const { leases, locks } = state.leases.latest?.value ?? {};
   const clients = state.clients.latest?.value;

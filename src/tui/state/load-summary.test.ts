@@ -33,6 +33,19 @@ describe('loadSummary', () => {
     expect(loadSummary(stateWith({}), undefined, 10)).toBeUndefined();
   });
 
+  it("follows the cluster's clock if this machine's is behind", () => {
+    const state = stateWith({ n1: [bucket(4599, sets(30))] });
+    const cluster = state.cluster.latest?.value ?? expect.fail('the example has a cluster');
+    const value = { ...cluster, clockOffsetMs: 3_600_000 };
+    const skewed = arrive(state, nowMs, [{ type: 'cluster', value }]);
+    expect(loadSummary(skewed, undefined, 10)?.endSecond).toBe(4599);
+  });
+
+  it("goes on after a node's clock was set back", () => {
+    const state = stateWith({ n1: [bucket(990), bucket(4591), bucket(999, sets(30))] });
+    expect(loadSummary(state, undefined, 10)?.endSecond).toBe(999);
+  });
+
   it('sums the nodes per second, and weights their medians', () => {
     const state = stateWith({
       n1: [bucket(996, sets(30, { errors: 3, maxUs: 9000 })), bucket(998, sets(10))],

@@ -6,7 +6,7 @@ import {
   type OperationLoad,
   operationKinds,
 } from './model.ts';
-import { shownAtMs } from './selectors.ts';
+import { clusterOffsetMs, shownAtMs } from './selectors.ts';
 import type { DashboardState } from './state.ts';
 
 const limits = {
@@ -83,7 +83,7 @@ export function loadSummary(
     .map(([, buckets]) => buckets);
   const endSecond = lastCompleteSecond(
     series,
-    Math.floor((shownAtMs(state) + state.stepMs) / 1000),
+    Math.floor((shownAtMs(state) + clusterOffsetMs(state)) / 1000),
   );
   if (endSecond === undefined) return undefined;
   const bySecond = groupBySecond(series, endSecond, seconds);

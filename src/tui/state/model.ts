@@ -72,6 +72,8 @@ export interface Failure {
  */
 export interface ClusterState {
   readonly atMs: number;
+  /** How far the cluster's wall clock is ahead of `steadyTimeMs`. Unset if it matches this machine's. */
+  readonly clockOffsetMs?: number | undefined;
   /** Empty while the cluster has no ID. */
   readonly clusterId: string;
   /** The node that most recently responded to the client's cluster status poll. */

@@ -184,7 +184,11 @@ function withBuckets(
 ): Parts['load'] {
   const all = new Map(load.latest?.value);
   const own = [...(all.get(nodeId) ?? [])];
-  for (const bucket of buckets) if (bucket.second > (own.at(-1)?.second ?? 0)) own.push(bucket);
+  for (const bucket of buckets) {
+    // An earlier second means that the node's clock was set back, or that it is resending its history.
+    own.length = own.findLastIndex(({ second }) => second <= bucket.second) + 1;
+    if (bucket.second !== own.at(-1)?.second) own.push(bucket);
+  }
   const newest = own.at(-1)?.second ?? 0;
   const isKept = ({ second }: LoadBucket): boolean => second > newest - limits.bucketsMax;
   all.set(nodeId, own.filter(isKept));

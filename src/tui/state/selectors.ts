@@ -27,6 +27,11 @@ export function shownAtMs({ ui, nowMs }: DashboardState): number {
   return ui.position.type === 'live' ? nowMs : ui.position.frozenAtMs;
 }
 
+/** What to add to a time by `steadyTimeMs` before comparing it with a node's timestamp. */
+export function clusterOffsetMs({ cluster, stepMs }: DashboardState): number {
+  return cluster.latest?.value.clockOffsetMs ?? stepMs;
+}
+
 /** Returns the events to display, newest first. */
 export function shownEvents(state: DashboardState): readonly EventRow[] {
   const events = state.events.latest?.value ?? [];
@@ -34,7 +39,7 @@ export function shownEvents(state: DashboardState): readonly EventRow[] {
   const known =
     position.type === 'live'
       ? events
-      : events.filter(({ timeMs }) => timeMs <= position.frozenAtMs + state.stepMs);
+      : events.filter(({ timeMs }) => timeMs <= position.frozenAtMs + clusterOffsetMs(state));
   return known.toReversed();
 }
 
@@ -73,7 +78,12 @@ export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
       .map(({ id }) => id) ?? [];
   const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state), voters);
   timelines.set(source, timeline);
-  const periods = outageEntries(state, timeline.outages, cluster, shownAtMs(state));
+  const periods = outageEntries(
+    { ...state, stepMs: clusterOffsetMs(state) },
+    timeline.outages,
+    cluster,
+    shownAtMs(state),
+  );
   return [...periods, ...timeline.entries].sort((a, b) => b.timeMs - a.timeMs);
 }
 

@@ -15,7 +15,7 @@ const limits = { noticeMs: 5000 } as const;
 export interface DashboardState extends Resources {
   /** The time of the last update by `steadyTimeMs`. Ages are relative to it. */
   readonly nowMs: number;
-  /** Add this to a time by `steadyTimeMs` before printing it, or comparing it with a node's timestamp. */
+  /** Add this to a time by `steadyTimeMs` before printing it. */
   readonly stepMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;

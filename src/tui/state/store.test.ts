@@ -75,7 +75,7 @@ describe('incoming data', () => {
     if (first === undefined) throw new Error('the example has load');
     const bucket = { ...first, second };
     const later = arrive(state, exampleNowMs, [
-      { type: 'load', nodeId: 'n1', buckets: [first, bucket, bucket] },
+      { type: 'load', nodeId: 'n1', buckets: [...(load?.get('n1') ?? []), bucket, bucket] },
     ]);
     const series = later.load.latest?.value.get('n1') ?? [];
     expect(series.length).toBe(11);
