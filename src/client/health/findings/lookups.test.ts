@@ -31,3 +31,18 @@ it("does not suggest data recover while a missing voter's name does not resolve"
   );
   expect(fixes).toEqual([true, false, false]);
 });
+
+it('suspects the record of an unreachable member that gossip still hears', () => {
+  const members = [{ name: 'n2', status: 'alive', tags: { rpc_addr: 'n2.test:1' } }];
+  const status = mokv.v1.StatusResponse.create({
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
+    electionTimeoutMs: 1000,
+    servers: ['n1', 'n2'].map((id) => ({ id, addr: `${id}.test:1`, voter: true })),
+    peers: [{ id: 'n2', lastContactMs: 60_000 }],
+  });
+  const pool = mokv.v1.MembersResponse.create({ nodeId: 'n1', members });
+  const findings = findingsWith([], { status, pool, nodes: new Map([['n1', status]]) });
+  expect(findings.find(({ code }) => code === 'unreachable')?.fix).toContain('n2.test resolves');
+});

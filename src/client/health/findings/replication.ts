@@ -1,5 +1,7 @@
+import { isIP } from 'node:net';
 import { faultTolerantVotersMin } from '../../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
+import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isUnresolved } from '../../connection/connection-failure.ts';
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
@@ -81,7 +83,7 @@ function explainState(facts: HealthContext, member: MemberDetails): Details | un
     case 'unreachable':
       return {
         evidence: describeUnresponsive(facts, member),
-        fix: `${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
+        fix: `${staleRecordFix(member)}${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
       };
     case 'partitioned':
       return {
@@ -118,6 +120,13 @@ function explainState(facts: HealthContext, member: MemberDetails): Details | un
     default:
       return undefined;
   }
+}
+
+/** Gossip uses IP addresses, so it still hears a member whose DNS record is wrong. */
+function staleRecordFix({ id, addr, gossip }: MemberDetails): string {
+  const host = parseHostPort(addr ?? '')?.host;
+  if (gossip !== 'alive' || host === undefined || isIP(host) !== 0 || isLoopback(host)) return '';
+  return `check that ${host} resolves to the current address of ${id}; otherwise, `;
 }
 
 function lostMachineFix(

@@ -39,6 +39,14 @@ it.each<[string, Partial<JoinFacts>]>([
     { probePeer: () => Promise.reject(new MokvError('UNAUTHENTICATED', 'untrusted')) },
   ],
   [
+    'check the DNS record',
+    { probePeer: () => Promise.reject(new Error('the lookup of n1 timed out')) },
+  ],
+  [
+    'check the DNS record',
+    { probePeer: () => Promise.reject(new Error('getaddrinfo ENOTFOUND n1')) },
+  ],
+  [
     'allow TCP from this node to 192.0.2.1:8400',
     { probePeer: () => Promise.reject(new Error('timed out')) },
   ],

@@ -69,6 +69,8 @@ export async function diagnosePeer(
 function peerHint(error: unknown, { id, address }: Peer): string {
   if (error instanceof MokvError && error.code === 'UNAUTHENTICATED')
     return "every node needs valid certificates from the same CA: issue them with 'mokv cert node NAME' on the machine with the cluster's CA key, or join with an invitation from 'mokv invite'";
+  if (/^(getaddrinfo|the lookup of) /.test(messageOf(error)))
+    return `check the DNS record for ${address}, and this machine's name servers`;
   if (/TLS|SSL|handshake|closed|ECONNRESET/.test(messageOf(error)))
     return `either all nodes or none must use --insecure, and ${id} must accept this node's certificate; see the log on ${id}`;
   return `allow TCP from this node to ${address}, and check that ${id} advertises the right address (advertise-addr)`;
