@@ -32,7 +32,7 @@ export const command = defineCommand({
     'mokv elect jobs/leader --observe',
     'mokv elect jobs/leader --observe --count 1 -j',
   ],
-  exitCodes: [0, 1, 2, 5, 6, 7],
+  exitCodes: [0, 1, 2, 3, 5, 6, 7],
   notes: `The program starts once this candidate is elected, and is supervised as in 'mokv lock'.
 It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its exit code.`,
   arguments: [

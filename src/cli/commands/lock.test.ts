@@ -52,6 +52,16 @@ it('does not report a holder if --wait expires because the cluster is unreachabl
   });
 });
 
+it('ends at --wait, without another attempt, if it knows of an outage', async () => {
+  const noLeader = new MokvError('NO_LEADER', 'no leader is known');
+  await cluster.run('set a/0 x');
+  cluster.server.behavior = () => (cluster.calls.includes('watch') ? noLeader : 'respond');
+  expect(await cluster.run('lock a --wait 3s --timeout 300ms -- true')).toMatchObject({
+    exit: 6,
+    stderr: expect.stringContaining('mokv: timed out waiting for the lock "a": no leader is known'),
+  });
+});
+
 it('says that --timeout does not limit the wait', async () => {
   const holding = new AbortController();
   const holder = cluster.run('lock a -- sleep 100', { signal: holding.signal });

@@ -1,10 +1,11 @@
 import { InvalidArgumentError } from 'commander';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import type { Item } from '../../client/kv-api.ts';
+import type { ContactListeners, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { LockKey } from '../../client/locks/lock.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -45,7 +46,7 @@ export const command = defineCommand({
     'mokv lock jobs/cron --no-wait -q -E 0 -- ./nightly.sh',
     "mokv lock db/migrate --wait 1m -- sh -c 'echo token $MOKV_FENCING_TOKEN'",
   ],
-  exitCodes: [0, 1, 2, 4, 5, 6, 7],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
   notes: `The program receives MOKV_LOCK (the name), MOKV_LOCK_KEY and MOKV_FENCING_TOKEN. The token
 increases with each holder; protected resources should reject tokens lower than the highest seen.
 If the lock is lost, the program gets SIGTERM, then SIGKILL after --grace, and mokv exits with 1.
@@ -104,12 +105,14 @@ async function acquire(
     holder = predecessor;
     if (!mayWait) timer.abort();
   };
+  const { listeners, rejectInOutage } = trackOutage(run, name);
   try {
-    const settings = { ttlMs: options.ttl, signal: timer.signal, ...connectionListeners(run) };
+    const settings = { ttlMs: options.ttl, signal: timer.signal, ...listeners };
     return await LockKey.acquire(client, { name, value: '', onBlocked }, settings);
   } catch (error) {
     if (!timer.signal.aborted || run.signal.aborted) throw error;
-    // The cluster may have become unreachable during the wait, in which case this read throws.
+    rejectInOutage();
+    // The cluster may have just become unreachable, in which case this read throws.
     const again = { perfDeadline: performance.now() + options.timeout, signal: run.signal };
     const first = await firstInQueue(client, name, again);
     if (holder !== undefined) return failAsHeld(run, name, first ?? holder);
@@ -118,6 +121,32 @@ async function acquire(
   } finally {
     clearTimeout(timeout);
   }
+}
+
+/** Reports outages during the wait. If --wait ends during one, another call would only delay the exit. */
+function trackOutage(
+  run: Run<typeof flags>,
+  name: string,
+): { readonly listeners: ContactListeners; rejectInOutage(): void } {
+  const notes = connectionListeners(run);
+  let outage: MokvError | undefined;
+  return {
+    listeners: {
+      onOutOfTouch: (reason) => {
+        outage = reason;
+        notes.onOutOfTouch?.(reason);
+      },
+      onInTouch: () => {
+        outage = undefined;
+        notes.onInTouch?.();
+      },
+    },
+    rejectInOutage: () => {
+      if (outage === undefined) return;
+      const message = `timed out waiting for the lock ${quoted(name)}: ${outage.message}`;
+      throw wrapError(outage, { message });
+    },
+  };
 }
 
 /** Waiting is silent, unless it may never end or the user probably meant to limit it. */

@@ -197,6 +197,6 @@ export async function waitUntilDeleted(
 export function keyLostError(key: string): MokvError {
   const message = `the key ${quoted(key)} was deleted, or its lease has expired`;
   return new MokvError('NOT_FOUND', message, {
-    hint: 'use a longer TTL if the process can be paused for that long',
+    hint: 'unless someone deleted it, use a longer TTL',
   });
 }
