@@ -267,7 +267,7 @@ const methods = {
 
 export type Method = keyof typeof methods;
 
-/** Validates the options and returns only those that the method supports, with `perfDeadline` in place of `deadline`. */
+/** Validates the options and returns only those that the method supports. `deadline` becomes `perfDeadline`. */
 export function validateOptions<Given extends object>(
   method: Method,
   given: Given,
