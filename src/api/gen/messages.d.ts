@@ -4485,8 +4485,8 @@ export namespace mokv {
             /** StatusResponse sharedState */
             sharedState?: (mokv.v1.ISharedState|null);
 
-            /** StatusResponse failedLookups */
-            failedLookups?: (mokv.v1.IFailedLookup[]|null);
+            /** StatusResponse lookups */
+            lookups?: (mokv.v1.ILookups|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4666,8 +4666,8 @@ export namespace mokv {
             /** StatusResponse sharedState. */
             public sharedState?: (mokv.v1.ISharedState|null);
 
-            /** StatusResponse failedLookups. */
-            public failedLookups: mokv.v1.IFailedLookup[];
+            /** StatusResponse lookups. */
+            public lookups?: (mokv.v1.ILookups|null);
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
@@ -4693,6 +4693,51 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a Lookups. */
+        interface ILookups {
+
+            /** Lookups failed */
+            failed?: (mokv.v1.IFailedLookup[]|null);
+        }
+
+        /** Represents a Lookups. */
+        class Lookups implements ILookups {
+
+            /**
+             * Constructs a new Lookups.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ILookups);
+
+            /** Lookups failed. */
+            public failed: mokv.v1.IFailedLookup[];
+
+            /**
+             * Creates a new Lookups instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Lookups instance
+             */
+            public static create(properties?: mokv.v1.ILookups): mokv.v1.Lookups;
+
+            /**
+             * Encodes the specified Lookups message. Does not implicitly {@link mokv.v1.Lookups.verify|verify} messages.
+             * @param message Lookups message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ILookups, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lookups message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Lookups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lookups;
         }
 
         /** Properties of a FailedLookup. */

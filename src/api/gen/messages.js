@@ -11538,7 +11538,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [caKeyWarning] StatusResponse caKeyWarning
              * @property {mokv.v1.IRotationProgress|null} [rotation] StatusResponse rotation
              * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
-             * @property {Array.<mokv.v1.IFailedLookup>|null} [failedLookups] StatusResponse failedLookups
+             * @property {mokv.v1.ILookups|null} [lookups] StatusResponse lookups
              */
 
             /**
@@ -11555,7 +11555,6 @@ export const mokv = $root.mokv = (() => {
                 this.certificates = [];
                 this.tlsFiles = [];
                 this.alarms = [];
-                this.failedLookups = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12011,12 +12010,12 @@ export const mokv = $root.mokv = (() => {
             StatusResponse.prototype.sharedState = null;
 
             /**
-             * StatusResponse failedLookups.
-             * @member {Array.<mokv.v1.IFailedLookup>} failedLookups
+             * StatusResponse lookups.
+             * @member {mokv.v1.ILookups|null|undefined} lookups
              * @memberof mokv.v1.StatusResponse
              * @instance
              */
-            StatusResponse.prototype.failedLookups = $util.emptyArray;
+            StatusResponse.prototype.lookups = null;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -12226,9 +12225,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.RotationProgress.encode(message.rotation, writer.uint32(/* id 60, wireType 2 =*/482).fork(), q + 1).ldelim();
                 if (message.caKeyWarning != null && Object.hasOwnProperty.call(message, "caKeyWarning"))
                     writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
-                if (message.failedLookups != null && message.failedLookups.length)
-                    for (let i = 0; i < message.failedLookups.length; ++i)
-                        $root.mokv.v1.FailedLookup.encode(message.failedLookups[i], writer.uint32(/* id 63, wireType 2 =*/506).fork(), q + 1).ldelim();
+                if (message.lookups != null && Object.hasOwnProperty.call(message, "lookups"))
+                    $root.mokv.v1.Lookups.encode(message.lookups, writer.uint32(/* id 63, wireType 2 =*/506).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -12501,9 +12499,7 @@ export const mokv = $root.mokv = (() => {
                             break;
                         }
                     case 63: {
-                            if (!(message.failedLookups && message.failedLookups.length))
-                                message.failedLookups = [];
-                            message.failedLookups.push($root.mokv.v1.FailedLookup.decode(reader, reader.uint32(), undefined, long + 1));
+                            message.lookups = $root.mokv.v1.Lookups.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -12520,6 +12516,129 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.Lookups = (function() {
+
+            /**
+             * Properties of a Lookups.
+             * @memberof mokv.v1
+             * @interface ILookups
+             * @property {Array.<mokv.v1.IFailedLookup>|null} [failed] Lookups failed
+             */
+
+            /**
+             * Constructs a new Lookups.
+             * @memberof mokv.v1
+             * @classdesc Represents a Lookups.
+             * @implements ILookups
+             * @constructor
+             * @param {mokv.v1.ILookups=} [properties] Properties to set
+             */
+            function Lookups(properties) {
+                this.failed = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Lookups failed.
+             * @member {Array.<mokv.v1.IFailedLookup>} failed
+             * @memberof mokv.v1.Lookups
+             * @instance
+             */
+            Lookups.prototype.failed = $util.emptyArray;
+
+            /**
+             * Creates a new Lookups instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Lookups
+             * @static
+             * @param {mokv.v1.ILookups=} [properties] Properties to set
+             * @returns {mokv.v1.Lookups} Lookups instance
+             */
+            Lookups.create = function create(properties) {
+                return new Lookups(properties);
+            };
+
+            /**
+             * Encodes the specified Lookups message. Does not implicitly {@link mokv.v1.Lookups.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Lookups
+             * @static
+             * @param {mokv.v1.ILookups} message Lookups message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Lookups.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.failed != null && message.failed.length)
+                    for (let i = 0; i < message.failed.length; ++i)
+                        $root.mokv.v1.FailedLookup.encode(message.failed[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a Lookups message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Lookups
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Lookups} Lookups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Lookups.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Lookups();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.failed && message.failed.length))
+                                message.failed = [];
+                            message.failed.push($root.mokv.v1.FailedLookup.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Lookups;
         })();
 
         v1.FailedLookup = (function() {

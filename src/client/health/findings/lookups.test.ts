@@ -10,7 +10,7 @@ function findingsWith(hosts: readonly string[], observed: Partial<Observations> 
     nodeId: 'n1',
     role: 'candidate',
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}.test:1`, voter: true })),
-    failedLookups: hosts.map((host) => ({ host, reason: 'timed out' })),
+    lookups: { failed: hosts.map((host) => ({ host, reason: 'timed out' })) },
   });
   const nodes = new Map([['n1', status]]);
   return assess({ status, pool: undefined, nodes, now: 0, ...observed }).findings;

@@ -2,7 +2,9 @@ import { type Findings, type HealthContext, idsOf } from '../finding.ts';
 
 /** Reports the host names that nodes cannot resolve. Only a notice if no node has the name, as with an old seed. */
 export function* lookupFindings({ nodes, members }: HealthContext): Findings {
-  const all = [...nodes].flatMap(([id, node]) => node.failedLookups.map((one) => ({ id, ...one })));
+  const all = [...nodes].flatMap(([id, node]) =>
+    (node.lookups?.failed ?? []).map((one) => ({ id, ...one })),
+  );
   for (const [host, group] of Map.groupBy(all, (one) => one.host)) {
     const reporters = [...new Set(idsOf(group))].join(', ');
     yield {

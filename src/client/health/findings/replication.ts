@@ -294,7 +294,7 @@ function contactText(facts: HealthContext): string | undefined {
 function hasNoAddress({ status, failures }: HealthContext, { id, addr }: MemberDetails): boolean {
   const failure = failures?.get(id);
   if (failure && isUnresolved(failure)) return true;
-  return status.failedLookups.some(({ host }) => addr?.startsWith(`${host}:`));
+  return (status.lookups?.failed ?? []).some(({ host }) => addr?.startsWith(`${host}:`));
 }
 
 function noLeaderFix(facts: HealthContext): string {

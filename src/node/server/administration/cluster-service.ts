@@ -210,7 +210,7 @@ function statusResponse(
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
     nodeVersion: process.version,
-    failedLookups: resolver.failures,
+    lookups: { failed: resolver.failures },
     uptimeMs: Math.round(uptimeMs),
     wallClockMs: unixTimeMs(),
     storeClockMs: node.timeMs,
