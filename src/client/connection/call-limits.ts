@@ -77,7 +77,7 @@ export function remainingMs(perfDeadline: number): number {
   return Math.ceil(perfDeadline - performance.now());
 }
 
-/** Replaces a valid `deadline` with `perfDeadline`, so that setting the wall clock no longer affects the call. */
+/** Replaces a valid `deadline` with `perfDeadline`, so that setting the wall clock does not affect the call. */
 export function withMonotonicDeadline<Options extends CallOptions>(options: Options): Options {
   const { deadline } = options;
   if (deadline === undefined || isTime(deadline) !== undefined) return options;
