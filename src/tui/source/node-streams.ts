@@ -29,7 +29,8 @@ export class NodeStreams {
   readonly #id: string;
   readonly #at: HostPort;
   #lastSecond = 0;
-  #lastEvent = { timeMs: 0, cursor: 0 };
+  /** The latest events, by time and text. */
+  readonly #received: string[] = [];
   readonly #failures = { load: 0, events: 0 };
 
   constructor(context: SourceContext, id: string, at: HostPort) {
@@ -57,19 +58,20 @@ export class NodeStreams {
   }
 
   /**
-   * Streams the node's events, skipping those already received before a reconnect. Events are compared by timestamp
-   * first and by cursor second, because cursors reset when the node restarts.
+   * Streams the node's events, skipping those already received before a reconnect. Neither cursors nor timestamps tell
+   * which those are, because cursors reset when the node restarts, and its clock can be set back.
    */
   async followEvents(signal: AbortSignal): Promise<number> {
     const { client, updates } = this.#context;
+    const known = new Set(this.#received);
     try {
       const request = { last: limits.pastEvents, follow: true };
       const call = { at: this.#at, signal };
       for await (const event of client.cluster.events(request, call)) {
         this.#failures.events = 0;
-        const { timeMs, cursor } = this.#lastEvent;
-        if (event.timeMs < timeMs || (event.timeMs === timeMs && event.cursor <= cursor)) continue;
-        this.#lastEvent = { timeMs: event.timeMs, cursor: event.cursor };
+        const id = `${event.timeMs} ${event.type} ${event.text}`;
+        if (known.has(id)) continue;
+        if (this.#received.push(id) > limits.pastEvents) this.#received.shift();
         updates.addEvent(toEventRow(event));
       }
       return retryLimits.initialMs;
