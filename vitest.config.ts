@@ -88,6 +88,7 @@ const firstFiles = [
   '/test/compat/node-20/',
   '/test/e2e/',
   '/test/compat/upgrade.',
+  '/test/compat/rollback.',
   '/test/interop/etcd/clientv3.',
 ];
 

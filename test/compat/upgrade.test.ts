@@ -386,7 +386,7 @@ function managedUpgradesFrom(commit: string, released: Release): void {
       const data = await ofRelease('export');
       expect(data).toContain('"app/color"');
 
-      await cluster.upgrade();
+      await cluster.install(currentProgram);
       // Tokens are accepted only because of the remembered client-auth.
       await using byToken = await connectWithAccess(token);
       for (const { endpoint } of cluster.nodes) {

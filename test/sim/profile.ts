@@ -23,6 +23,8 @@ export interface Profile {
   readonly removeDeadAfterMs: number | undefined;
   /** Whether machines get a `leader-priority`. */
   readonly hasPriorities: boolean;
+  /** Whether machines may get `hold-version` with each binary, until the faults end. */
+  readonly hasHolds: boolean;
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
   /** Whether memory is too tight for two stores, so a node must drop its store before loading a snapshot. */
@@ -86,6 +88,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     bootstrapAll: rng.chance(0.5),
     removeDeadAfterMs: createRng(seed, 'dead').chance(0.2) ? 4000 : undefined,
     hasPriorities: createRng(seed, 'priorities').chance(0.25),
+    hasHolds: createRng(seed, 'holds').chance(0.2),
     settings: withLogBytes(
       { ...settingsOf(rng, { tickMs, latencyMeanMs, singleCommands }), preVote },
       createRng(seed, 'log').pick([100_000, 1e9, 1e9]),

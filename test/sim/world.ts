@@ -92,6 +92,7 @@ export interface SimMachine {
   readonly isCorrupted: boolean;
   readonly isBlank: boolean;
   readonly clusterVersion: number;
+  readonly holdsVersion: boolean;
   lateTimersMs(): number;
   /** Crashes the machine if a crash is armed at this point. Returns whether it crashed. */
   reached(point: CrashPoint): boolean;

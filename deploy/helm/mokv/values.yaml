@@ -11,6 +11,9 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# Keeps the cluster version, so that you can go back to the previous image. Set it in the upgrade that changes the image.
+holdVersion: false
+
 # Memory request and limit per node, in Mi or Gi (minimum 512Mi). The node derives its internal limits from this value.
 memory: 1Gi
 # CPU request per node. No limit is set, because a throttled node misses heartbeats.

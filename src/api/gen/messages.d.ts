@@ -4487,6 +4487,9 @@ export namespace mokv {
 
             /** StatusResponse lookups */
             lookups?: (mokv.v1.ILookups|null);
+
+            /** StatusResponse versionHold */
+            versionHold?: (mokv.v1.IVersionHold|null);
         }
 
         /** Represents a StatusResponse. */
@@ -4669,6 +4672,9 @@ export namespace mokv {
             /** StatusResponse lookups. */
             public lookups?: (mokv.v1.ILookups|null);
 
+            /** StatusResponse versionHold. */
+            public versionHold?: (mokv.v1.IVersionHold|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4693,6 +4699,57 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a VersionHold. */
+        interface IVersionHold {
+
+            /** VersionHold members */
+            members?: (string[]|null);
+
+            /** VersionHold release */
+            release?: (string|null);
+        }
+
+        /** Represents a VersionHold. */
+        class VersionHold implements IVersionHold {
+
+            /**
+             * Constructs a new VersionHold.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IVersionHold);
+
+            /** VersionHold members. */
+            public members: string[];
+
+            /** VersionHold release. */
+            public release: string;
+
+            /**
+             * Creates a new VersionHold instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VersionHold instance
+             */
+            public static create(properties?: mokv.v1.IVersionHold): mokv.v1.VersionHold;
+
+            /**
+             * Encodes the specified VersionHold message. Does not implicitly {@link mokv.v1.VersionHold.verify|verify} messages.
+             * @param message VersionHold message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IVersionHold, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VersionHold message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns VersionHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionHold;
         }
 
         /** Properties of a Lookups. */

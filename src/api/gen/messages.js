@@ -11539,6 +11539,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IRotationProgress|null} [rotation] StatusResponse rotation
              * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
              * @property {mokv.v1.ILookups|null} [lookups] StatusResponse lookups
+             * @property {mokv.v1.IVersionHold|null} [versionHold] StatusResponse versionHold
              */
 
             /**
@@ -12017,6 +12018,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.lookups = null;
 
+            /**
+             * StatusResponse versionHold.
+             * @member {mokv.v1.IVersionHold|null|undefined} versionHold
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.versionHold = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -12227,6 +12236,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 62, wireType 2 =*/498).string(message.caKeyWarning);
                 if (message.lookups != null && Object.hasOwnProperty.call(message, "lookups"))
                     $root.mokv.v1.Lookups.encode(message.lookups, writer.uint32(/* id 63, wireType 2 =*/506).fork(), q + 1).ldelim();
+                if (message.versionHold != null && Object.hasOwnProperty.call(message, "versionHold"))
+                    $root.mokv.v1.VersionHold.encode(message.versionHold, writer.uint32(/* id 64, wireType 2 =*/514).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -12502,6 +12513,10 @@ export const mokv = $root.mokv = (() => {
                             message.lookups = $root.mokv.v1.Lookups.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 64: {
+                            message.versionHold = $root.mokv.v1.VersionHold.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12516,6 +12531,144 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.VersionHold = (function() {
+
+            /**
+             * Properties of a VersionHold.
+             * @memberof mokv.v1
+             * @interface IVersionHold
+             * @property {Array.<string>|null} [members] VersionHold members
+             * @property {string|null} [release] VersionHold release
+             */
+
+            /**
+             * Constructs a new VersionHold.
+             * @memberof mokv.v1
+             * @classdesc Represents a VersionHold.
+             * @implements IVersionHold
+             * @constructor
+             * @param {mokv.v1.IVersionHold=} [properties] Properties to set
+             */
+            function VersionHold(properties) {
+                this.members = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * VersionHold members.
+             * @member {Array.<string>} members
+             * @memberof mokv.v1.VersionHold
+             * @instance
+             */
+            VersionHold.prototype.members = $util.emptyArray;
+
+            /**
+             * VersionHold release.
+             * @member {string} release
+             * @memberof mokv.v1.VersionHold
+             * @instance
+             */
+            VersionHold.prototype.release = "";
+
+            /**
+             * Creates a new VersionHold instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.VersionHold
+             * @static
+             * @param {mokv.v1.IVersionHold=} [properties] Properties to set
+             * @returns {mokv.v1.VersionHold} VersionHold instance
+             */
+            VersionHold.create = function create(properties) {
+                return new VersionHold(properties);
+            };
+
+            /**
+             * Encodes the specified VersionHold message. Does not implicitly {@link mokv.v1.VersionHold.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.VersionHold
+             * @static
+             * @param {mokv.v1.IVersionHold} message VersionHold message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            VersionHold.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.members[i]);
+                if (message.release != null && Object.hasOwnProperty.call(message, "release"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.release);
+                return writer;
+            };
+
+            /**
+             * Decodes a VersionHold message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.VersionHold
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.VersionHold} VersionHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            VersionHold.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.VersionHold();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push(reader.string());
+                            break;
+                        }
+                    case 2: {
+                            message.release = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return VersionHold;
         })();
 
         v1.Lookups = (function() {

@@ -150,7 +150,7 @@ async function checkTarget({ cluster, call }: Target): Promise<void> {
   // Members of 0.2 and earlier cannot restore key versions.
   if (trial.keepsVersions) return;
   throw new MokvError('CONDITION_FAILED', 'not all cluster members support importing etcd data', {
-    hint: "nothing was changed; all members must be up and running this version of mokv (see 'mokv member list')",
+    hint: "nothing was changed; all members must be up and running this version of mokv, without hold-version (see 'mokv member list')",
   });
 }
 

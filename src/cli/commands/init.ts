@@ -16,7 +16,7 @@ import { printNote, printResult, printWarning } from '../framework/output/output
 import { createWarningPrinter } from './serve/check-config.ts';
 import { configFlags, settingsOf } from './serve/config-flags.ts';
 import { joinFlag, joinIfInvited, takeJoinOption } from './serve/join-option.ts';
-import { loadNodeConfig } from './serve/node-config.ts';
+import { loadNodeConfig, loadWithLastHold } from './serve/node-config.ts';
 import type { NodeFlags } from './shared/nodes/child-node.ts';
 
 const limits = {
@@ -144,9 +144,9 @@ function becomeOwnerOf(directory: string): void {
 }
 
 async function loadWithExistingName(run: LocalRun, flags: Flags): Promise<LoadedConfig> {
-  const loaded = await loadNodeConfig(run, flags);
+  const loaded = await loadWithLastHold(run, flags);
   if (loaded.sources['node-name'].type !== 'default') return loaded;
-  return loadNodeConfig(run, { ...flags, 'node-name': await findExistingName(loaded) });
+  return loadWithLastHold(run, { ...flags, 'node-name': await findExistingName(loaded) });
 }
 
 /** Resolves with whether a running node has just become managed, so that a following `mokv invite` finds it ready. */

@@ -306,7 +306,7 @@ export class ClusterClient {
     return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
       // Servers of 0.2 and earlier do not support `startWithUsers`, and fail with this message.
       const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
-      throw isOld ? clusterVersionError('users and roles') : error;
+      throw isOld ? clusterVersionError('users and roles', []) : error;
     });
   }
 

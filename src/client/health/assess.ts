@@ -11,6 +11,7 @@ import { gossipFindings } from './findings/gossip.ts';
 import { lookupFindings } from './findings/lookups.ts';
 import { memberFindings, quorumFindings } from './findings/replication.ts';
 import { rotationFindings } from './findings/rotation.ts';
+import { versionHoldFindings } from './findings/version-hold.ts';
 import { isVoter, memberRecords } from './members.ts';
 
 /** Findings of equal severity are reported in this order, which puts causes before their effects. */
@@ -24,6 +25,7 @@ const rules = [
   quorumFindings,
   gossipFindings,
   configurationFindings,
+  versionHoldFindings,
   clockFindings,
   accessFindings,
   certificateFindings,

@@ -37,6 +37,8 @@ export interface ConfigKey<T = unknown> {
     | { readonly inCertDir: string };
   /** How help describes the default when the raw value is not self-explanatory. */
   readonly defaultHelp?: string;
+  /** The release that added the setting. Needed after 0.4.0, because earlier releases reject it in managed.yaml. */
+  readonly since?: string;
   /** Help text. Must stand alone, because it is also a row in the configuration reference. */
   readonly help: string;
 }

@@ -38,8 +38,9 @@ import {
  * `MOKV_RPC_PORT`.
  *
  * Go mökv lacks these settings: the advertised addresses, founders, statefulset, set-aside, non-voter,
- * leader-priority, insecure, the gossip and tls-* settings, leave-on-terminate, remove-dead-after, election-timeout,
- * verify-every, cert-dir, metrics-addr, log-format, the audit and backup settings, reflection and the limits.
+ * leader-priority, hold-version, insecure, the gossip and tls-* settings, leave-on-terminate, remove-dead-after,
+ * election-timeout, verify-every, cert-dir, metrics-addr, log-format, the audit and backup settings, reflection and the
+ * limits.
  */
 export const configKeys = {
   'data-dir': {
@@ -134,7 +135,17 @@ export const configKeys = {
     topic: 'cluster',
     rule: countRule(0, 100),
     default: '0',
+    since: '0.6.0',
     help: 'preference for this node as the leader; a voter with a higher value takes over once it has been healthy for 30s',
+  },
+  'hold-version': {
+    topic: 'cluster',
+    rule: switchRule,
+    default: 'false',
+    since: '0.6.0',
+    help:
+      'keep the cluster version after an upgrade, so that all members can be rolled back; ' +
+      'set it as a variable, which older releases ignore',
   },
   insecure: {
     topic: 'security',

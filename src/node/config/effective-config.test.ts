@@ -26,6 +26,7 @@ it('shows every key with its value and its source', async () => {
     'set-aside                 -                        default',
     'non-voter                 false                    default',
     'leader-priority           0                        default',
+    'hold-version              false                    default',
     'insecure                  false                    default',
     'cert-dir                  /h/.mokv                 default',
     'acl-model-file            /h/.mokv/model.conf      default',

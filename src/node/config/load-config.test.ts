@@ -38,6 +38,7 @@ describe('loadConfig without a file', () => {
       founders: [],
       nonVoter: false,
       leaderPriority: 0,
+      holdsVersion: false,
       security: {
         acl: {
           modelFile: '/home/anna/.mokv/model.conf',
@@ -405,11 +406,8 @@ describe('loadConfig with a file', () => {
         'metrics-port: 4000',
       ].join('\n'),
     );
-    expect([config.nodeName, config.bootstrap, config.security?.peerTls.certFile]).toEqual([
-      'node1',
-      true,
-      '/home/anna/.mokv/root-client.pem',
-    ]);
+    expect(config).toMatchObject({ nodeName: 'node1', bootstrap: true });
+    expect(config.security?.peerTls.certFile).toBe('/home/anna/.mokv/root-client.pem');
   });
 
   it.each([

@@ -31,6 +31,7 @@ const transientKeys: readonly ConfigKeyName[] = [
   'founders',
   'start-join-addrs',
   'set-aside',
+  'hold-version',
   'leave-on-terminate',
   'log-level',
   'log-format',
@@ -124,17 +125,26 @@ export function toManagedConfig(
     members,
     exclusion: tlsFileKeys.find((key) => explicit.has(key)),
     isAlone: config.startJoinAddresses.length === 0 && config.founders.length === 0,
-    settings: settingsToRemember(checked, directory),
+    settings: settingsToRemember(checked, layer),
     storedSettings: layer.file?.settings ?? {},
     hosts: [...ownHosts(config, hostname), ...tlsHosts],
   };
 }
 
-function settingsToRemember(checked: CheckedValues, directory: string): RememberedSettings {
+function settingsToRemember(
+  checked: CheckedValues,
+  { directory, file }: ManagedLayer,
+): RememberedSettings {
+  // Under hold-version, add no line that the previous release might reject.
+  const isWithheld = (key: ConfigKeyName): boolean =>
+    checked.get('hold-version')?.value === true &&
+    'since' in configKeys[key] &&
+    file?.settings[key] === undefined;
   const settings: Partial<Record<ConfigKeyName, RawValue>> = {};
   for (const [key, { raw, value, source }] of checked) {
     const isKept = source.type === 'file' ? listenerKeys.includes(key) : source.type !== 'default';
-    if (transientKeys.includes(key) || !(isKept || identityKeys.includes(key))) continue;
+    if (transientKeys.includes(key) || isWithheld(key) || !(isKept || identityKeys.includes(key)))
+      continue;
     settings[key] =
       configKeys[key].rule.form === 'path' ? portablePath(String(value), directory) : raw;
   }

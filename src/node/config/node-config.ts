@@ -87,6 +87,7 @@ export interface NodeConfig {
   /** Whether the node stays a non-voter after it has joined a cluster. */
   readonly nonVoter: boolean;
   readonly leaderPriority: number;
+  readonly holdsVersion: boolean;
   /** Undefined in `insecure` mode (no TLS or authentication). */
   readonly security: NodeSecurity | undefined;
   /** Undefined if the node cannot become managed. */
@@ -161,6 +162,7 @@ export function toNodeConfig(
     setAside: values['set-aside'] || undefined,
     nonVoter: values['non-voter'],
     leaderPriority: values['leader-priority'],
+    holdsVersion: values['hold-version'],
     security: values.insecure ? undefined : securityOf(values, sources),
     metricsAddress:
       metricsPort === 0 ? undefined : { host: values['metrics-addr'], port: metricsPort },

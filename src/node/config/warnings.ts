@@ -3,6 +3,10 @@ import { formatBytes } from '../../shared/text/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
 import { computeStoreBudget, longLivedBytesOf, storeBytesMin } from '../runtime/memory/budget.ts';
 import { moreMemoryHint } from '../runtime/memory/check-fit.ts';
+import type { ConfigKey } from './config-key.ts';
+import { configKeyNames, configKeys, environmentNameOf, flagNameOf } from './config-keys.ts';
+import type { LoadedConfig } from './load-config.ts';
+import { managedFileIn } from './managed-file.ts';
 import type { NodeConfig } from './node-config.ts';
 
 /** One-line startup warnings for a node without TLS. */
@@ -12,6 +16,25 @@ export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): read
   if (isLoopback(bindAddress.host)) return [warning];
   const [rpc, gossip] = [formatHostPort(rpcAddress), formatHostPort(bindAddress)];
   return [warning, `insecure: ${rpc} (and gossip on ${gossip}) is exposed to other machines`];
+}
+
+/** One-line warnings for new settings that would block a rollback under hold-version, or are forgotten because of it. */
+export function holdWarnings({ config, sources }: LoadedConfig): readonly string[] {
+  const { holdsVersion, managed } = config;
+  return configKeyNames.flatMap((key) => {
+    const { since }: ConfigKey = configKeys[key];
+    if (!holdsVersion || since === undefined) return [];
+    const source = sources[key];
+    const fix = `set ${environmentNameOf(key)} in the node's environment instead`;
+    const remembering =
+      managed && key in managed.storedSettings && managedFileIn(managed.directory);
+    const file = source.type === 'file' ? source.path : remembering;
+    if (file)
+      return `${file} has ${key}, which releases before ${since} reject: to be able to roll back, ${fix}`;
+    return source.type === 'flag' && managed
+      ? `${flagNameOf(key)} is not remembered, because releases before ${since} would reject it: ${fix}`
+      : [];
+  });
 }
 
 /** One-line warnings for limits that don't fit in the available memory. */

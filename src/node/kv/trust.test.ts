@@ -98,7 +98,7 @@ it.each([
 ])('lets %s after a restore', (_, { saved, own }, version, expected) => {
   const backup = { clusterId: 'b', subjects: [], trust: { ...noTrust, backups: saved } };
   const before = { ...noSubjects, trust: { ...noTrust, backups: own } };
-  const after = withRestoredAccess(before, accessToRestore(backup, false, version));
+  const after = withRestoredAccess(before, accessToRestore(backup, false, version, []));
   expect(after.trust.backups).toEqual(expected);
 });
 

@@ -23,6 +23,8 @@ export interface RaftOptions {
   readonly random: Random;
   /** The highest cluster version that this build supports. */
   readonly clusterVersion: number;
+  /** The hold-version setting. */
+  readonly holdsVersion?: boolean;
   /** The state read from disk. The state machine has already loaded `durable.snapshot`. */
   readonly durable: DurableState;
   readonly now: number;
@@ -58,6 +60,7 @@ export function initialState(options: RaftOptions): RaftState {
     settings,
     random,
     clusterVersion,
+    holdsVersion: options.holdsVersion ?? false,
     log: persistence.log,
     persistence,
     membership,

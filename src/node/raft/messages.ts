@@ -43,6 +43,8 @@ export interface DirectoryRecord {
  */
 interface Response extends Envelope {
   readonly clusterVersion?: number | undefined;
+  /** The sender has hold-version, so `clusterVersion` is the one that it uses. Unset in 0.5 and earlier. */
+  readonly holdsVersion?: boolean | undefined;
   /** The sender's configured election timeout, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */

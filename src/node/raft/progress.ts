@@ -84,6 +84,7 @@ export interface Progress {
   confirmedRpcId: number;
   /** The highest cluster version that the peer supports. Undefined until the peer responds. */
   clusterVersion: number | undefined;
+  holdsVersion: boolean;
   /** Whether the last accepted heartbeat showed a release too old for the cluster version. */
   isOutdated: boolean;
   /** The data directory that the peer last responded from, and whether that directory started empty. */
@@ -146,6 +147,7 @@ export function newProgress(
     healthySince: undefined,
     confirmedRpcId: 0,
     clusterVersion: undefined,
+    holdsVersion: false,
     isOutdated: false,
     directoryId: undefined,
     isBlank: false,

@@ -421,9 +421,9 @@ export class Raft {
    * Whether this is a single-node cluster with a pending cluster version upgrade, which its first write will trigger.
    */
   get raisesVersionAlone(): boolean {
-    return (
-      this.clusterVersion < this.#state.clusterVersion && this.configuration.servers.length === 1
-    );
+    const { clusterVersion, holdsVersion } = this.#state;
+    const isAlone = this.configuration.servers.length === 1;
+    return isAlone && !holdsVersion && this.clusterVersion < clusterVersion;
   }
 
   /** A cheaper alternative to reading this from `status()`. */

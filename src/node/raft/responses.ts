@@ -45,17 +45,24 @@ export function responseEnvelope(state: RaftState, request: RaftRequest) {
     isBlank: state.persistence.hardState.blank,
     toDirectory: request.type === 'preVote' ? committedDirectory(state, request.from) : undefined,
     clusterVersion: version === clusterVersions.first ? undefined : version,
+    holdsVersion: state.holdsVersion || undefined,
     electionTimeoutMs: advertisedTimeout(state.ownSettings.electionTimeoutMs),
   };
 }
 
 /**
- * Returns the highest supported cluster version to report to peers. A node that is not running at its configured
- * address reports the cluster's current version instead. It may have been started from a copy of another node's disk,
- * and must not trigger an upgrade that the original node does not support. A pre-vote response never triggers one, and
- * the leader uses it to check that a node is compatible (transport/probe-peer.ts).
+ * Returns the highest supported cluster version to report to peers. Two kinds of node report the cluster's current
+ * version instead, which keeps a leader of any release from raising it:
+ *
+ * - A node with hold-version.
+ * - A node that is not running at its configured address. It may have been started from a copy of another node's disk,
+ *   and must not trigger an upgrade that the original node does not support.
+ *
+ * A pre-vote response never triggers one, and the leader uses it to check that a node is compatible
+ * (transport/probe-peer.ts).
  */
 function reportedVersion(state: RaftState, { type }: RaftRequest): number {
-  if (type === 'preVote' || relocatedFrom(state) === undefined) return state.clusterVersion;
+  const allowsRaise = !state.holdsVersion && relocatedFrom(state) === undefined;
+  if (type === 'preVote' || allowsRaise) return state.clusterVersion;
   return knownCluster(state)?.version ?? clusterVersions.first;
 }

@@ -45,6 +45,8 @@ export interface RaftState {
   readonly random: Random;
   /** The highest cluster version that this build supports. */
   readonly clusterVersion: number;
+  /** Whether this node keeps the cluster version from being raised (membership/cluster.ts). */
+  readonly holdsVersion: boolean;
   /** Only Persistence changes the log. */
   readonly log: Omit<Log, 'append' | 'truncateFrom' | 'compactThrough' | 'resetTo'>;
   readonly persistence: Persistence;

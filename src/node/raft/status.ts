@@ -2,6 +2,7 @@ import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { commitBound, isReplicationStalled, isResponsive, isWithinLagLimit } from './freshness.ts';
 import { isBlank } from './membership/blank.ts';
 import { mayChangeConfiguration } from './membership/change-configuration.ts';
+import { versionHolders } from './membership/cluster.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
 import { unrecordedServers } from './membership/directory.ts';
 import { quorumContactAt } from './membership/quorum.ts';
@@ -40,6 +41,7 @@ export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
     expelled: state.expelled,
     addressToProbe: addressToProbe(state),
     cluster: knownCluster(state),
+    versionHolders: versionHolders(state),
     commitIndex: state.commitIndex,
     lastIndex: log.lastIndex,
     durableIndex: persistence.durableIndex,
@@ -178,6 +180,8 @@ export interface RaftStatus extends LocalFreshness {
   readonly addressToProbe?: string | undefined;
   /** Undefined while the cluster has no committed identity. */
   readonly cluster?: ClusterIdentity | undefined;
+  /** The members that are known to have hold-version. */
+  readonly versionHolders: readonly ServerId[];
   readonly commitIndex: number;
   readonly lastIndex: number;
   readonly durableIndex: number;

@@ -171,6 +171,7 @@ function withPeer(
   if (peer === undefined) return;
   const isHeartbeat = peer.heartbeats.has(response.rpcId);
   peer.clusterVersion = response.clusterVersion ?? clusterVersions.first;
+  peer.holdsVersion = response.holdsVersion === true;
   handle(peer);
   if (isHeartbeat && peer.acceptsHeartbeats) reportIfOutdated(state, leadership, peer);
 }

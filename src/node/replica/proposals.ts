@@ -134,13 +134,13 @@ export class Proposals {
     );
   }
 
-  rejectUnsupported(version: number): void {
+  rejectUnsupported(version: number, holders: readonly string[]): void {
     for (const waiting of this.#waiting.splice(0)) {
       const unknown = findUnsupportedFeature(version, waiting.command);
       if (unknown === undefined) this.#waiting.push(waiting);
       else {
         this.#waitingBytes -= waiting.bytes;
-        waiting.done(clusterVersionError(unknown), undefined);
+        waiting.done(clusterVersionError(unknown, holders), undefined);
       }
     }
   }

@@ -393,8 +393,8 @@ describe('a replica among three', () => {
 });
 
 describe('a command that needs a later cluster version', () => {
-  function answersOf(voters: string[]): unknown[] {
-    const harness = new ReplicaHarness(voters, { clusterVersion: 4 });
+  function answersOf(voters: string[], holdsVersion = false): unknown[] {
+    const harness = new ReplicaHarness(voters, { clusterVersion: 4, holdsVersion });
     const answers: unknown[] = [];
     harness.lead();
     for (const length of [2 ** 20 + 1, 1]) {
@@ -407,6 +407,13 @@ describe('a command that needs a later cluster version', () => {
 
   it('stays queued while a single-node leader raises the version', () => {
     expect(answersOf(['n1'])).toEqual([2 ** 20 + 1, 1]);
+  });
+
+  it('is rejected by a single node with hold-version, which it names', () => {
+    expect(answersOf(['n1'], true)).toEqual([
+      expect.stringMatching(/hold-version is set on n1$/),
+      1,
+    ]);
   });
 
   it('is rejected until every member has reported support for the version', () => {

@@ -427,7 +427,7 @@ export class Replica {
       // A waiting command needs a higher cluster version. A single-node cluster defers its version upgrade until its
       // first write, so propose an empty batch to trigger the upgrade.
       if (raisesVersionAlone) return [[]];
-      this.#proposals.rejectUnsupported(clusterVersion);
+      this.#proposals.rejectUnsupported(clusterVersion, this.#raft.status(now).versionHolders);
     }
     const allowance = this.#largeWrites.allowance(
       isLeader ? logCapacity : 'ample',

@@ -156,8 +156,13 @@ export interface NodeStatus {
   readonly storeBytes: number;
 }
 
-/** The cluster version that a new command can rely on. A single-node cluster raises its version on demand. */
+/** Whether this is a single-node cluster without hold-version, which raises its version on demand. */
+export function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
+  const { configuration, versionHolders } = node.status().raft;
+  return configuration.servers.length === 1 && versionHolders.length === 0;
+}
+
+/** The cluster version that a new command can rely on. */
 export function usableClusterVersion(node: Pick<LocalNode, 'status' | 'clusterVersion'>): number {
-  const isAlone = node.status().raft.configuration.servers.length === 1;
-  return isAlone ? clusterVersions.current : node.clusterVersion;
+  return raisesVersionAlone(node) ? clusterVersions.current : node.clusterVersion;
 }

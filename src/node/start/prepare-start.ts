@@ -12,6 +12,7 @@ import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
+import { holdWarnings } from '../config/warnings.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
 import { rejectUnfinishedJoin } from '../membership/invitations/join-file.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -90,6 +91,7 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
     withConfigSource(loaded, ['data-dir', 'node-name']),
   );
   await checkRememberedData(config, log);
+  for (const warning of holdWarnings(loaded)) log.warn({ warning }, 'hold-version');
   await checkAuditFile(config).catch(withConfigSource(loaded, ['audit-file']));
   if (backup !== undefined) {
     await checkBackupDirectory(backup.directory, log).catch(

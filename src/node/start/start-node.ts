@@ -49,6 +49,7 @@ import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
 import { policyCopyPath } from '../server/access/rule-files.ts';
 import { Forwarding } from '../server/forwarding/forwarding.ts';
+import { recordHold } from '../storage/hold-marker.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
 import { identityHandlers } from './identity-handlers.ts';
@@ -222,6 +223,7 @@ async function openBase(
   const { storage, durable, directoryId } = await openData(options);
   shutdown.addWriter(() => storage.close());
   await storage.watchFiles();
+  await recordHold(config.dataDir, config.holdsVersion);
   await options.reserve.enableFor(config.dataDir);
   const audited = { ...first, ...(await openAudit(shutdown, first)) };
   shutdown.add(pollFileAlarms(audited.alarms, logger));
@@ -412,6 +414,7 @@ function createRaft({ config, durable, directoryId, admission }: ReplicaParts): 
     ),
     random: Math.random,
     clusterVersion: clusterVersions.current,
+    holdsVersion: config.holdsVersion,
     durable,
     now: monotonicMs(),
   });

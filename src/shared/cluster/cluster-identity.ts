@@ -12,9 +12,8 @@ export interface ClusterIdentity {
 }
 
 /**
- * Cluster versions. The leader upgrades to the next one as soon as every member supports it. A release without that
- * support would apply later entries differently, so it cannot join. Release 0.2 supports versions up to 5, release 0.3
- * up to 9, and release 0.4 up to 12.
+ * Cluster versions. The leader upgrades to the next one as soon as every member supports it, unless one has
+ * hold-version. A release without that support would apply later entries differently, so it cannot join.
  *
  *  1  The rules of release 0.1, whose clusters have no ID.
  *  2  The cluster has an ID.

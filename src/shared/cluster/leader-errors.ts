@@ -1,4 +1,5 @@
 import { MokvError } from '../errors.ts';
+import { heldVersionError } from './version-hold.ts';
 
 /** Error `reason`: leadership is changing. The request had no effect and can be retried on the next leader. */
 export const leaderChange = 'leader-change';
@@ -88,8 +89,10 @@ export function partialImportError(error: unknown, written: number): unknown {
   });
 }
 
-/** Creates the error for a feature that needs a higher cluster version. */
-export function clusterVersionError(feature: string): MokvError {
+/** Creates the error for a feature that needs a higher cluster version. `holders` have hold-version. */
+export function clusterVersionError(feature: string, holders: readonly string[]): MokvError {
+  const held = heldVersionError('UNIMPLEMENTED', feature, holders);
+  if (held !== undefined) return held;
   return new MokvError('UNIMPLEMENTED', `not all cluster members support ${feature}`, {
     hint: "nothing was written; every member must be up and run this version of mokv ('mokv member list' shows their states and versions)",
   });

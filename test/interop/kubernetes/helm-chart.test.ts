@@ -105,6 +105,16 @@ describe.skipIf(!hasHelm)('the chart', () => {
     expect([status, [...(stdout.match(/(?<=MOKV_)\w+_MAX[^}]*/g) ?? [])]]).toEqual([0, variables]);
   });
 
+  it.each([
+    [true, ['- {name: MOKV_HOLD_VERSION, value: "true"}']],
+    [false, []],
+    // As with --reuse-values from a chart that lacked it.
+    [null, []],
+  ])('passes holdVersion=%s only as a variable', (value, lines) => {
+    const { stdout, status } = helm(`template kv ${chart} ${image} --set=holdVersion=${value}`);
+    expect([status, [...(stdout.match(/\S.*hold.version.*/gi) ?? [])]]).toEqual([0, lines]);
+  });
+
   it('has no symbolic link, which Flux would drop', () => {
     const entries = readdirSync(chart, { recursive: true, withFileTypes: true });
     expect(entries.filter((entry) => entry.isSymbolicLink())).toEqual([]);
@@ -115,6 +125,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
     ['replica=3', "'replica' not allowed"],
     ['replicas=8', 'maximum: got 8, want 7'],
     ['memory=128Mi', 'a node needs at least 512Mi'],
+    ['config.hold-version=true', 'set holdVersion instead'],
     ['config.bootstrap=true', 'config.bootstrap: this setting is managed by the chart'],
     [
       'certificates.issuedBy=cert-manager',

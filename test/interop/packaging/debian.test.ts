@@ -306,8 +306,12 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
     const before = await mainPids();
     rmSync(at('home/mokv_previous.deb'));
     cpSync(release.deb, at(`home/${basename(release.deb)}`));
+    await read('running/upgrades.md#Hold the version');
     await read('running/upgrades.md#Upgrade');
     await moreWrites();
+    expect(await onAll('ls /var/lib/mokv/hold-version')).toEqual(
+      names.map(() => '/var/lib/mokv/hold-version'),
+    );
     expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(expect.stringContaining('~'));
     expect((await onAll('ls /etc/mokv/certs')).join()).not.toMatch(/managed|ca-key/);
     expect(await notRestarted(before)).toEqual([]);
@@ -316,7 +320,9 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
 
   it('are restarted and drained without a failed write', async () => {
     const before = await mainPids();
+    await read('running/upgrades.md#Finish the upgrade');
     await read('running/upgrades.md#Restart every node');
+    expect((await onAll('ls /var/lib/mokv')).join()).not.toContain('hold-version');
     expect(await notRestarted(before)).toEqual([]);
     await read('running/upgrades.md#Take a node out of service');
     await moreWrites();
@@ -325,7 +331,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
 
   it('restart a hung node', async () => {
     await first().run(`
-      mkdir /etc/systemd/system/mokv.service.d
+      mkdir -p /etc/systemd/system/mokv.service.d
       printf '[Service]\\nWatchdogSec=6s\\n' > /etc/systemd/system/mokv.service.d/short.conf
       systemctl daemon-reload; systemctl restart mokv`);
     const property = async (name: string): Promise<string> =>

@@ -44,7 +44,7 @@ export class ClusterObserver implements Observer {
   readonly #directories = new Directories();
   readonly #matching = new LogMatching();
   readonly #processes = new Map<RunningProcess, ProcessView>();
-  /** The highest cluster version that each server has ever supported. */
+  /** The highest cluster version that each server has ever supported without holding the version. */
   readonly #programs = new Map<string, number>();
   readonly #world: () => World;
 
@@ -86,7 +86,10 @@ export class ClusterObserver implements Observer {
 
   started(machine: SimMachine, { durable, store }: RecoveredState): void {
     const known = this.#programs.get(machine.id) ?? 0;
-    this.#programs.set(machine.id, Math.max(known, machine.clusterVersion));
+    this.#programs.set(
+      machine.id,
+      Math.max(known, machine.holdsVersion ? 0 : machine.clusterVersion),
+    );
     const synced = this.diskOf(machine);
     const issued = this.#issued.get(machine.id) ?? synced;
     this.#issued.delete(machine.id);
@@ -193,7 +196,8 @@ export class ClusterObserver implements Observer {
   #raised({ index }: Entry): void {
     this.#hit('versionRaised');
     const { lastIndex, latestConfiguration } = this.committedLog;
-    if (lastIndex !== index) return;
+    // The second entry is from the bootstrap, and a new cluster starts at the newest version even under a hold.
+    if (lastIndex !== index || index === 2) return;
     const version = this.committedLog.versionAt(index);
     const left = latestConfiguration?.servers.find(
       ({ id }) => (this.#programs.get(id) ?? version) < version,
@@ -201,7 +205,8 @@ export class ClusterObserver implements Observer {
     check(
       left === undefined,
       'I23',
-      () => `the cluster version is ${version}, which ${left?.id} never supported`,
+      () =>
+        `the cluster version is ${version}, which ${left?.id} never supported or always held back`,
     );
   }
 

@@ -78,7 +78,7 @@ export class Outsiders {
         const contents = { ...replayLog(member.id, durable, store), servers: [] };
         const { snapshot, state } = planRecovery(
           toRecoverable(contents),
-          outsider.address,
+          outsider,
           rng.process.random,
           0,
         );

@@ -6,6 +6,7 @@ import { type OpenedStorage, openStorage } from '../../../src/node/storage/open-
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { CrashPoint } from '../faults/fault.ts';
+import { createRng, type Rng } from '../rng.ts';
 import { Directory } from '../system/files.ts';
 import type { Condition, DiskFaults, RunningProcess, Setup, SimMachine, World } from '../world.ts';
 import { Clock } from './clock.ts';
@@ -67,6 +68,8 @@ export class Machine implements SimMachine {
   readonly #world: World;
   /** The highest cluster version that the installed binary supports. */
   #clusterVersion: number;
+  #holdsVersion = false;
+  readonly #holdRng: Rng;
 
   constructor(
     number: number,
@@ -81,6 +84,8 @@ export class Machine implements SimMachine {
     this.#address = place.address;
     this.#clusterVersion = world.profile.clusterVersion;
     this.#world = world;
+    this.#holdRng = createRng(world.profile.seed, `hold ${place.id}`);
+    this.#drawHold();
     this.clock = new Clock(world.scheduler, Math.floor(world.rng.process.random() * 1e9));
     this.root = place.root ?? new Directory();
   }
@@ -91,6 +96,10 @@ export class Machine implements SimMachine {
 
   get clusterVersion(): number {
     return this.#clusterVersion;
+  }
+
+  get holdsVersion(): boolean {
+    return this.#holdsVersion;
   }
 
   get process(): SimProcess | undefined {
@@ -335,8 +344,14 @@ export class Machine implements SimMachine {
   /** Restarts the node with a binary that supports `clusterVersion`. */
   install(clusterVersion: number): void {
     this.#clusterVersion = clusterVersion;
+    this.#drawHold();
     if (this.isUp) this.crash(limits.startMs);
     else if (this.#condition === 'down') this.startAfter(limits.startMs);
+  }
+
+  #drawHold(): void {
+    const isKnown = this.#clusterVersion === clusterVersions.current;
+    this.#holdsVersion = isKnown && this.#world.profile.hasHolds && this.#holdRng.chance(0.5);
   }
 
   clearPriority(): void {
@@ -374,10 +389,13 @@ export class Machine implements SimMachine {
     Object.assign(this.faults, { slowUntil: 0, stalledUntil: 0, failure: undefined });
     this.#process?.resume();
     this.#system?.finishSlowSyncs();
+    const wasHolding = this.#holdsVersion;
     this.#clusterVersion = clusterVersions.current;
+    this.#holdsVersion = false;
     this.#bootRealDisk();
     if (this.#condition === 'down') this.start();
-    else if (this.isUp && this.#process?.clusterVersion !== this.#clusterVersion) this.crash(0);
+    else if (this.isUp && (wasHolding || this.#process?.clusterVersion !== this.#clusterVersion))
+      this.crash(0);
   }
 
   #open(work: (opened: OpenedStorage, system: ProcessSystem) => Promise<void>): void {

@@ -84,6 +84,7 @@ export class SimProcess implements RunningProcess {
       settings: profile.settings,
       random: seededRandom(Math.floor(rng.process.random() * 2 ** 32)),
       clusterVersion: this.clusterVersion,
+      holdsVersion: machine.holdsVersion,
       durable: opened.durable,
       now: machine.clock.now(),
     });

@@ -17,6 +17,12 @@ export const membershipMutants: readonly Mutant[] = [
   one('an equal priority is enough for a handover', handover, {
     'priority <= conditions.priority': 'priority < Math.max(conditions.priority, 1)',
   }),
+  one('a leader ignores its own hold-version', 'src/node/raft/membership/cluster.ts', {
+    'state.holdsVersion || state.commitIndex': 'state.commitIndex',
+  }),
+  one("a follower's hold-version is ignored", 'src/node/raft/responses.ts', {
+    '!state.holdsVersion && ': '',
+  }),
   one('priorities are ignored', handover, { 'isPreferred(state, best)) {': '!isPreferred) {' }),
   one('a node that asks not to vote is promoted', planner, {
     'const isStaging = !isInvited && !request?.nonVoter;': 'const isStaging = !isInvited;',

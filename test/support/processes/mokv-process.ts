@@ -129,6 +129,8 @@ export class NodeProcess {
   program = currentProgram;
   /** A wrapper command; see `CommandOptions.prefix`. */
   prefix: readonly string[] = [];
+  /** Variables for the next start. */
+  env: Readonly<Record<string, string>> = {};
   readonly #flags: readonly string[];
   #child: ChildProcess | undefined;
   #log = '';
@@ -194,7 +196,7 @@ export class NodeProcess {
   spawn(): ChildProcess {
     const [command = '', ...words] = [...this.prefix, process.execPath, ...nodeFlags, this.program];
     const child = spawn(command, [...words, 'serve', ...lastOfEach(this.#flags)], {
-      env: baseEnv({ HOME: this.home }),
+      env: baseEnv({ HOME: this.home, ...this.env }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     child.stdout?.on('data', (chunk: Buffer) => this.#keep(chunk));

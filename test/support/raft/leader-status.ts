@@ -14,6 +14,7 @@ export const healthyNodeFields = {
     isTransferring: false,
     acceptsChange: true,
     unrecorded: [],
+    versionHolders: [],
   },
   electionTimeoutMs: 1000,
   disk: { writingMs: 0, lastWriteMs: 1, isSlow: false },

@@ -45,10 +45,12 @@ export class ReplicaHarness {
     voters: readonly string[],
     {
       clusterVersion = 1,
+      holdsVersion = false,
       settings = defaultRaftSettings,
       ...snapshotLimits
     }: Partial<SnapshotLimits> & {
       readonly clusterVersion?: number;
+      readonly holdsVersion?: boolean;
       readonly settings?: RaftSettings;
     } = {},
   ) {
@@ -64,6 +66,7 @@ export class ReplicaHarness {
         settings,
         random: () => 0.5,
         clusterVersion,
+        holdsVersion,
         durable: this.disk,
         now: 0,
       }),

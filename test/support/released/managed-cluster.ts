@@ -7,7 +7,7 @@ import { connect as connectTls, type SecureVersion } from 'node:tls';
 import { expect, vi } from 'vitest';
 import { connect, type KvClient } from '../../../src/client/index.ts';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
-import { currentProgram, NodeProcess, portFlags } from '../processes/mokv-process.ts';
+import { NodeProcess, portFlags } from '../processes/mokv-process.ts';
 
 /**
  * A cluster formed with `mokv init` and invitations, where each node has its own home directory. Nodes get their flags
@@ -18,6 +18,8 @@ export class ManagedCluster implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), 'mokv-managed-'));
   /** Path to the mokv.js that runs commands and new nodes. */
   #program: string;
+  /** Variables for the nodes, but not for commands. */
+  #env: NodeProcess['env'] = {};
 
   constructor(program: string) {
     this.#program = program;
@@ -29,7 +31,7 @@ export class ManagedCluster implements AsyncDisposable {
     const home = join(this.#directory, name);
     await mkdir(home);
     const node = (await NodeProcess.create(home)).withOnly();
-    node.program = this.#program;
+    Object.assign(node, { program: this.#program, env: this.#env });
     this.nodes.push(node);
     const own = ['--node-name', name, '--data-dir', join(home, 'data'), ...portFlags(node.ports)];
     await this.run(node, ['init', ...own, ...flags]);
@@ -53,12 +55,13 @@ export class ManagedCluster implements AsyncDisposable {
     return stdout;
   }
 
-  /** Restarts the nodes one at a time with the current build. The first node usually leads, so it goes last. */
-  async upgrade(): Promise<void> {
-    this.#program = currentProgram;
+  /** Restarts the nodes one at a time with another build. The first node usually leads, so it goes last. */
+  async install(program: string, env: NodeProcess['env'] = {}): Promise<void> {
+    this.#program = program;
+    this.#env = env;
     for (const node of this.nodes.toReversed()) {
       expect(await node.end('SIGTERM')).toBe(0);
-      node.program = currentProgram;
+      Object.assign(node, { program, env });
       await node.start();
     }
   }

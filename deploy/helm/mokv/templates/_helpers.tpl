@@ -77,6 +77,7 @@ labels:
 {{- $taken := concat (keys $fixed) (list "node-name" "bind-addr" "rpc-port" "advertise-addr" "metrics-addr" "metrics-port" "bootstrap" "founders" "leave-on-terminate" "non-voter" "insecure") -}}
 {{- range $key, $value := .Values.config -}}
   {{- if has $key $taken }}{{ fail (printf "config.%s: this setting is managed by the chart; remove it" $key) }}{{ end -}}
+  {{- if eq $key "hold-version" }}{{ fail "config.hold-version: older releases would reject this key; set holdVersion instead" }}{{ end -}}
   {{- $_ := set $config $key $value -}}
 {{- end -}}
 {{- merge $config $fixed | toYaml -}}

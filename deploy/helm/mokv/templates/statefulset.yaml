@@ -56,6 +56,10 @@ spec:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             {{- include "mokv.rootVariables" "/etc/mokv/root" | nindent 12 }}
             {{- include "mokv.memoryVariables" . | trim | nindent 12 }}
+            {{- if .Values.holdVersion }}
+            # A variable, because older releases reject unknown keys in the config file.
+            - {name: MOKV_HOLD_VERSION, value: "true"}
+            {{- end }}
           ports:
             - {name: client, containerPort: 8400}
             - {name: gossip-tcp, containerPort: 8401}

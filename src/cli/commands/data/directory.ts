@@ -17,7 +17,7 @@ import type { LocalRun } from '../../framework/command-context.ts';
 import { printWarning } from '../../framework/output/output.ts';
 import { createProgress } from '../../framework/output/progress.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { loadNodeConfig } from '../serve/node-config.ts';
+import { loadWithLastHold } from '../serve/node-config.ts';
 
 export async function loadData(run: LocalRun<DataOptions>): Promise<OfflineData> {
   const place = await resolveLocation(run);
@@ -50,7 +50,7 @@ export async function resolveLocation(
     'config-file': configFile,
     'cert-dir': certDir,
   };
-  const { config, values, sources } = await loadNodeConfig(run, flags);
+  const { config, values, sources } = await loadWithLastHold(run, flags);
   const source = sources['node-name'];
   // A remembered name must not keep --data-dir from reading another node's data.
   const isRemembered = source.type === 'file' && source.path === managedFileIn(values['cert-dir']);

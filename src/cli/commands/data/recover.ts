@@ -5,12 +5,14 @@ import {
   recover,
   toRecoverable,
 } from '../../../node/start/offline/recover-data.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
-import { printNote, printResult, writeLines } from '../../framework/output/output.ts';
+import { printNote, printResult, printWarning, writeLines } from '../../framework/output/output.ts';
 import {
   clusterRecord,
   formatManagedNextStep,
@@ -52,9 +54,14 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   requireConfirmable(run, 'creating a new cluster from this node');
   const { config } = await resolveLocation(run);
   const data = await loadData(run).then(toRecoverable);
-  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, unixTimeMs());
+  const node = {
+    address: formatHostPort(config.advertised.rpc),
+    holdsVersion: config.holdsVersion,
+  };
+  const plan = planRecovery(data, node, Math.random, unixTimeMs());
   const keys = plan.state.items.size;
   if (!run.options.quiet) await writeLines(run.stderr, describeConsequences(data, keys));
+  await warnIfRaised(run, data.state.cluster?.version, plan.cluster.version);
   await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`);
   const aside = await recover(data, plan);
   const { nodeId } = data;
@@ -82,6 +89,22 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
     'access files and contexts remain valid, but running clients must be restarted',
   );
   await warnAboutPolicy(run, config);
+}
+
+async function warnIfRaised(
+  run: LocalRun,
+  before: number | undefined,
+  after: number,
+): Promise<void> {
+  const [old, needed] = [oldestReleaseFor(before), oldestReleaseFor(after)];
+  if (old === needed) return;
+  await printWarning(
+    run,
+    `the new cluster needs mokv ${needed} or later, so it cannot go back to ${old}`,
+    (before ?? 0) < clusterVersions.trust
+      ? `to stay on ${old}, recover with that release`
+      : 'to keep the cluster version, set MOKV_HOLD_VERSION=true for this command and for the node',
+  );
 }
 
 /** Describes what the recovery keeps and loses, for the confirmation prompt. */

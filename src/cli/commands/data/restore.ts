@@ -5,9 +5,10 @@ import {
   rejectUsedDirectory,
   restoreData,
 } from '../../../node/start/offline/restore-data.ts';
+import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
-import { printWarning } from '../../framework/output/output.ts';
+import { printNote, printWarning } from '../../framework/output/output.ts';
 import {
   describeSnapshot,
   printRestored,
@@ -82,6 +83,12 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   if (config.security !== undefined && !run.options.withUsers)
     await printWarning(run, 'certificates revoked since the backup become valid again');
   await warnAboutPolicy(run, config);
+  // An empty directory does not show whether the lost cluster was held, so say this in any case.
+  await (config.holdsVersion ? printWarning : printNote)(
+    run,
+    `the new cluster needs mokv ${oldestReleaseFor(plan.cluster.version)} or later, even with hold-version`,
+    'to stay on an older release, restore with that release',
+  );
 }
 
 function nextStep({ nodeName, founders }: NodeConfig): string {

@@ -26,6 +26,15 @@ describe('member remove', () => {
     expect(cluster.server.calls).toEqual(['status', 'okToStop']);
   });
 
+  it.each([
+    [['n3'], true],
+    [['n2', 'n3'], false],
+  ])('says if it removes the last of the members %j with hold-version', async (members, isLast) => {
+    cluster.server.status = { ...cluster.server.status, versionHold: { members } };
+    const { stdout } = await mokv('member remove n3 --dry-run');
+    expect(stdout.includes('can lose 0, and no member with hold-version; ')).toBe(isLast);
+  });
+
   it('--dry-run supports JSON output', async () => {
     expect(JSON.parse((await mokv('member remove n3 --dry-run -j')).stdout)).toEqual({
       id: 'n3',

@@ -101,5 +101,7 @@ export function describeRemoval(
     left === 0
       ? 'no voters'
       : `${count(left, 'voter')}, which can lose ${quorumRecord(left).can_lose}`;
-  return escapeLine(`${verb} ${what} leaves ${rest}`);
+  const isLastHolder = verb === 'removing' && status.versionHold?.members?.join() === id;
+  const hold = isLastHolder ? ', and no member with hold-version' : '';
+  return escapeLine(`${verb} ${what} leaves ${rest}${hold}`);
 }

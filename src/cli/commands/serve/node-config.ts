@@ -1,6 +1,8 @@
 import { hostname } from 'node:os';
+import { environmentNameOf } from '../../../node/config/config-keys.ts';
 import type { ConfigInput } from '../../../node/config/config-source.ts';
 import { type LoadedConfig, loadConfig } from '../../../node/config/load-config.ts';
+import { wasHeld } from '../../../node/storage/hold-marker.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
 import { configVariables, isStrict, workingDirectory } from '../../framework/environment.ts';
 
@@ -9,10 +11,11 @@ export async function loadNodeConfig(
   { environment }: CommandContext,
   flags: ConfigInput['flags'],
   managedFile?: ConfigInput['managedFile'],
+  env: ConfigInput['env'] = configVariables(),
 ): Promise<LoadedConfig> {
   const loaded = await loadConfig({
     flags,
-    env: configVariables(),
+    env,
     home: environment.home,
     cwd: workingDirectory(),
     hostname: hostname(),
@@ -20,4 +23,16 @@ export async function loadNodeConfig(
     managedFile,
   });
   return { ...loaded, config: { ...loaded.config, isStrict: isStrict(environment) } };
+}
+
+/** Like `loadNodeConfig`, but hold-version defaults to how the node was last started. */
+export async function loadWithLastHold(
+  run: CommandContext,
+  flags: ConfigInput['flags'],
+): Promise<LoadedConfig> {
+  const loaded = await loadNodeConfig(run, flags);
+  const isUnset = loaded.sources['hold-version'].type === 'default';
+  if (!isUnset || !(await wasHeld(loaded.config.dataDir))) return loaded;
+  const env = { ...configVariables(), [environmentNameOf('hold-version')]: 'true' };
+  return loadNodeConfig(run, flags, undefined, env);
 }

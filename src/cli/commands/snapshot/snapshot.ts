@@ -228,7 +228,7 @@ async function restore(
   if (!response.keepsVersions) {
     await printWarning(
       run,
-      'key versions and creation order can be restored only after all members have been upgraded to this release',
+      'key versions and creation order can be restored only after all members have been upgraded to this release, without hold-version',
     );
   }
 }

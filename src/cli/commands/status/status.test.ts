@@ -214,6 +214,7 @@ it('has the same numbers in JSON', () => {
       },
       "election_timeout_ms": 1000,
       "findings": [],
+      "hold": null,
       "leader": {
         "addr": "10.0.0.1:8400",
         "id": "n1",

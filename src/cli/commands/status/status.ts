@@ -7,6 +7,7 @@ import {
 } from '../../../client/health/active-certificates.ts';
 import { type Assessment, assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
 import { backupAge } from '../../../client/health/findings/backups.ts';
+import { versionHoldOf } from '../../../client/health/findings/version-hold.ts';
 import { roleOf } from '../../../client/health/members.ts';
 import { quorumRecord, toleranceText } from '../../../client/health/quorum.ts';
 import { describeState, ownState } from '../../../client/health/states.ts';
@@ -68,6 +69,7 @@ export function formatStatus(status: mokv.v1.StatusResponse, assessment: Assessm
     certificate: [certificateText(status, now), ...rejections],
     backup: backupTexts(status, now),
     cluster: status.clusterId || 'without an id yet',
+    hold: holdTexts(assessment),
     server: status.servers.map((server) => serverText(server, assessment)),
     problem: causesOf(assessment).map(({ what }) => `! ${what}`),
   });
@@ -93,6 +95,7 @@ export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessm
     },
     leader: status.leaderId === '' ? null : { id: status.leaderId, addr: status.leaderAddr },
     cluster: { id: status.clusterId || null, version: status.clusterVersion || 1 },
+    hold: versionHoldOf(assessment) ?? null,
     term: status.term,
     // Nodes of 0.2 and earlier always use the default, and do not report it.
     election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
@@ -209,6 +212,11 @@ function backupTexts({ backup }: mokv.v1.StatusResponse, now: number): string[] 
   ];
 }
 
+function holdTexts(assessment: Assessment): string[] {
+  const hold = versionHoldOf(assessment);
+  return hold ? [`can go back to mokv ${hold.release}, held by ${hold.members.join(', ')}`] : [];
+}
+
 function backupRecord(backup: mokv.v1.IBackupStatus): object {
   return {
     interval_ms: backup.intervalMs,
@@ -238,6 +246,7 @@ function statusSchema(parts: SchemaParts) {
       id: z.string().nullable().describe('permanent cluster ID; null until all members have it'),
       version: z.int().describe('cluster version, which determines how log entries are applied'),
     }),
+    hold: holdSchema(parts),
     term: z.number(),
     election_timeout_ms: z
       .number()
@@ -303,6 +312,16 @@ function statusSchema(parts: SchemaParts) {
     servers: z.array(addressedSchema.extend({ voter: z.boolean(), state: parts.stateSchema })),
     findings: parts.findingsSchema,
   });
+}
+
+function holdSchema({ z }: SchemaParts) {
+  return z
+    .object({
+      members: z.array(z.string()).describe('members that have hold-version'),
+      release: z.string().describe('oldest release that the cluster can go back to'),
+    })
+    .nullable()
+    .describe('null if no member has hold-version');
 }
 
 function nodeSchema({ z, commitSchema }: SchemaParts) {

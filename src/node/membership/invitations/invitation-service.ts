@@ -11,6 +11,7 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { isNotLeaderError, notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { checkNodeName, invitationName, isNodeName } from '../../../shared/cluster/names.ts';
 import { isRotating } from '../../../shared/cluster/rotation-steps.ts';
+import { heldVersionError } from '../../../shared/cluster/version-hold.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -199,7 +200,13 @@ export class InvitationService {
     const { step, oldFingerprint } = rotation ?? {};
     // A node of release 0.4 would ignore the rotation's files.
     if (isRotating(step) && this.#writer.clusterVersion < clusterVersions.sharedState)
-      throw rotatingError('until every member runs this version of mokv');
+      throw (
+        heldVersionError(
+          'CONDITION_FAILED',
+          'invitations during a CA rotation',
+          this.#writer.versionHolders,
+        ) ?? rotatingError('until every member runs this version of mokv')
+      );
     // The new node would get only the key that is about to be dropped.
     if ((step === 'issue' || step === 'drop') && certificate.fingerprint256 === oldFingerprint) {
       throw new MokvError(

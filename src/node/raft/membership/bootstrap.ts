@@ -28,7 +28,8 @@ import {
  * A second entry holds the cluster identity, since every version that supports `founders` also supports cluster IDs.
  *
  * A sole founding member writes the same entry as hashicorp/raft, in term 1 (raft-wire §4). It picks the cluster ID
- * immediately, before the log contains one, because another cluster may be trying to contact this node.
+ * immediately, before the log contains one, because another cluster may be trying to contact this node. With
+ * hold-version, it adds the second entry too, because a new cluster has no earlier release to go back to.
  */
 export function bootstrap(state: RaftState, configuration: Configuration): boolean {
   const { persistence, log, role } = state;
@@ -41,13 +42,14 @@ export function bootstrap(state: RaftState, configuration: Configuration): boole
   invariant(position >= 0, `${state.id} is missing from its own bootstrap configuration`);
   const first = bootstrapEntry(configuration, position + 1);
   const id = newClusterId(state.random);
+  const withIdentity = [first, clusterEntry({ id, version: state.clusterVersion }, first)];
   if (configuration.servers.length > 1) {
     persistence.bootstrap(configuration.servers.length, undefined);
-    appendToLog(state, [first, clusterEntry({ id, version: state.clusterVersion }, first)]);
+    appendToLog(state, withIdentity);
     return true;
   }
   persistence.bootstrap(first.term, { id, version: clusterVersions.first });
-  appendToLog(state, [first]);
+  appendToLog(state, state.holdsVersion ? withIdentity : [first]);
   role.electionAt = state.now;
   return true;
 }

@@ -15,6 +15,7 @@ import {
 } from '../messages.ts';
 import type { Progress } from '../progress.ts';
 import { knownCluster, type Leadership, type RaftState } from '../state.ts';
+import type { ServerId } from './configuration.ts';
 
 const limits = {
   /**
@@ -76,13 +77,14 @@ function isFromLeader(message: RaftMessage): message is AppendEntries | InstallS
 }
 
 /**
- * Upgrades to the next cluster version once every server supports it. A single-node cluster delays the upgrade until
- * its first write, so that hashicorp/raft nodes, which support only the initial cluster version, can join until then.
+ * Upgrades to the next cluster version once every server supports it, and none holds the current one (responses.ts). A
+ * single-node cluster delays the upgrade until its first write, so that hashicorp/raft nodes, which support only the
+ * initial cluster version, can join until then.
  */
 export function raiseClusterVersion(state: RaftState, leadership: Leadership): void {
   const version = leadership.cluster?.version ?? clusterVersions.first;
   if (version >= state.clusterVersion || leadership.transfer !== undefined) return;
-  if (state.commitIndex < leadership.startIndex) return;
+  if (state.holdsVersion || state.commitIndex < leadership.startIndex) return;
   const next = version + 1;
   const { configuration, latest } = state.membership;
   const { servers } = configuration;
@@ -102,6 +104,15 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   ]);
 }
 
+/** Returns the members with hold-version. Only a leader knows of others, once they have responded to it. */
+export function versionHolders({ id, holdsVersion, role, membership }: RaftState): ServerId[] {
+  const holds = (one: ServerId): boolean =>
+    one === id
+      ? holdsVersion
+      : role.type === 'leader' && role.peers.get(one)?.holdsVersion === true;
+  return membership.configuration.servers.map((server) => server.id).filter(holds);
+}
+
 /** Whether the log contains an uncommitted cluster version upgrade. */
 export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leadership): boolean {
   const committed = persistence.hardState.cluster?.version ?? clusterVersions.first;
@@ -116,7 +127,7 @@ export function isRaisingVersion({ persistence }: RaftState, { cluster }: Leader
 export function reportIfOutdated(state: RaftState, { cluster }: Leadership, peer: Progress): void {
   const { id, clusterVersion: version = clusterVersions.first, isOutdated: wasOutdated } = peer;
   const needed = cluster?.version ?? clusterVersions.first;
-  peer.isOutdated = version < needed;
+  peer.isOutdated = version < needed && !peer.holdsVersion;
   if (peer.isOutdated && !wasOutdated)
     state.outbox.report({ type: 'peerOutdated', peer: id, version, needed });
 }

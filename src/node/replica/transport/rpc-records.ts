@@ -91,6 +91,7 @@ const responseExtensions = {
   TimeoutMs: omitEmpty(uint),
   DirectoryID: omitEmpty(name),
   Blank: omitEmpty(bool),
+  HoldsVersion: omitEmpty(bool),
 } as const;
 
 export const entryRecord = struct({

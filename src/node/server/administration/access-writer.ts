@@ -48,6 +48,10 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
     return usableClusterVersion(this.#node);
   }
 
+  get versionHolders(): readonly string[] {
+    return this.#node.status().raft.versionHolders;
+  }
+
   /** Whether every member supports the trust state. Until then, a decision that changes it is rejected. */
   get supportsTrust(): boolean {
     return usableClusterVersion(this.#node) >= clusterVersions.trust;

@@ -218,6 +218,7 @@ export function accessToRestore(
   backup: Pick<BackupSummary, 'clusterId' | 'subjects' | 'trust'>,
   withUsers: boolean,
   version: number,
+  versionHolders: readonly string[],
 ): RestoredAccess {
   if (version >= clusterVersions.trust) {
     const { backups, ...saved } = withoutMembership(backup.trust);
@@ -231,7 +232,8 @@ export function accessToRestore(
   }
   if (!withUsers) return {};
   // Restoring the users without their revocations would make lost access files work again.
-  if (backup.trust.revocations.size > 0) throw clusterVersionError('revoked certificates');
+  if (backup.trust.revocations.size > 0)
+    throw clusterVersionError('revoked certificates', versionHolders);
   return { subjects: subjectsToRestore(backup.subjects.map(withoutCertificateDetails)) };
 }
 

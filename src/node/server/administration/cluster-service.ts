@@ -4,6 +4,7 @@ import { within } from '../../../shared/async/within.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
+import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { resolver } from '../../../shared/net/resolver.ts';
 import { sum } from '../../../shared/sum.ts';
@@ -234,6 +235,13 @@ function statusResponse(
     clusterId: raft.cluster?.id ?? '',
     clusterVersion: raft.cluster?.version ?? clusterVersions.first,
     clusterVersionMax: clusterVersions.current,
+    versionHold: {
+      members: [...raft.versionHolders],
+      // A single node has an ID even at the first version, and release 0.1 cannot open its data.
+      release: oldestReleaseFor(
+        raft.cluster && Math.max(raft.cluster.version, clusterVersions.withId),
+      ),
+    },
     blank: raft.isBlank,
     electionTimeoutMs: raft.electionTimeoutMs,
     ownElectionTimeoutMs: options.ownElectionTimeoutMs,

@@ -75,7 +75,8 @@ async function revoke(
   if (targets.length === 0 || targets.length > limits.targetsMax)
     throw invalid(`specify 1 to ${limits.targetsMax} certificates or users to revoke`);
   const { results, revocations, notes, warnings } = await writer.write(call, (state) => {
-    if (!writer.supportsTrust) throw clusterVersionError('revoked certificates');
+    if (!writer.supportsTrust)
+      throw clusterVersionError('revoked certificates', writer.versionHolders);
     const context = { ...state, authorities, clusterId: node.clusterId, force };
     const results = targets.map((target) => decideTarget(context, target, call));
     const revocations = results.flatMap((result) => result.revocations);

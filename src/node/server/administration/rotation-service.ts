@@ -55,7 +55,7 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
         const signer = await member.readSigner();
         const { clusterVersion } = writer;
         if (step === canceled && clusterVersion < clusterVersions.sharedState)
-          throw clusterVersionError('canceling a CA rotation');
+          throw clusterVersionError('canceling a CA rotation', writer.versionHolders);
         const { canceledInvitations } = await writer.commit(
           ({ subjects, timeMs }) =>
             decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),

@@ -136,8 +136,9 @@ class Restore {
     const backup = this.#backup.finish(this.#expectedDigest);
     // A cluster that restores its own backup is not its own successor.
     const clusterId = backup.clusterId === this.#node.view().cluster?.id ? '' : backup.clusterId;
-    const access = accessToRestore({ ...backup, clusterId }, this.withUsers, this.#version);
-    const { keys: keysBefore, revision } = this.#node.status();
+    const { keys: keysBefore, revision, raft } = this.#node.status();
+    const source = { ...backup, clusterId };
+    const access = accessToRestore(source, this.withUsers, this.#version, raft.versionHolders);
     const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
     await this.#stage();
     await this.#staging;
@@ -164,7 +165,7 @@ class Restore {
     this.#version = usableClusterVersion(node);
     this.#backup.hasRecords = this.#version >= clusterVersions.records;
     if (withUsers && this.#version < clusterVersions.users)
-      throw clusterVersionError('users and roles');
+      throw clusterVersionError('users and roles', node.status().raft.versionHolders);
     if (size)
       this.#checkQuota({
         bytes: size.storeBytes ?? 0,

@@ -3,6 +3,7 @@ import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
+import { heldVersionError } from '../../../shared/cluster/version-hold.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { poll } from '../../runtime/poll.ts';
@@ -11,6 +12,7 @@ import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts'
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { raisesVersionAlone } from '../local-node.ts';
 import type { Consistency } from '../store/store-reads.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { etcdMethod } from './method.ts';
@@ -143,7 +145,13 @@ export class Member {
   /** Waits for the cluster version to support the etcd API. A single-node cluster upgrades on demand instead. */
   async #waitForUpgrade(): Promise<void> {
     const { node } = this.#context;
-    if (node.status().raft.configuration.servers.length === 1) return;
+    if (raisesVersionAlone(node) || node.clusterVersion >= clusterVersions.etcd) return;
+    const held = heldVersionError(
+      'CONDITION_FAILED',
+      'the etcd API',
+      node.status().raft.versionHolders,
+    );
+    if (held !== undefined) throw held;
     if (
       await poll(
         scaleTimeout(limits.versionMs, node),

@@ -1,5 +1,6 @@
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
+import { heldVersionError } from '../../../shared/cluster/version-hold.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import { ambiguousTimeError, clientSkewMsMax } from '../../../shared/time/clock-skew.ts';
@@ -25,12 +26,11 @@ export async function revisionAt(
 ): Promise<number> {
   if (node.leader?.id !== node.id) throw notLeaderError(node.leader);
   if (node.clusterVersion < clusterVersions.authors) {
-    throw new MokvError(
-      'UNIMPLEMENTED',
-      'this cluster does not record timestamps for changes yet',
-      {
+    throw (
+      heldVersionError('UNIMPLEMENTED', 'reads at a time', node.status().raft.versionHolders) ??
+      new MokvError('UNIMPLEMENTED', 'this cluster does not record timestamps for changes yet', {
         hint: "specify a revision, or check with 'mokv status' that every member is up and runs this version of mokv",
-      },
+      })
     );
   }
   // Older cluster versions timestamp changes with the state machine's clock instead of the wall clock, so resolve

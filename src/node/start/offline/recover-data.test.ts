@@ -87,7 +87,7 @@ describe('a recovered data directory', () => {
     await new Writer(storage).write({ entries: [set(4, 'c', '3')] });
     await storage.close();
     await expect(
-      recover(data, planRecovery(toRecoverable(data), address, random, 0)),
+      recover(data, planRecovery(toRecoverable(data), { address }, random, 0)),
     ).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });
@@ -155,7 +155,7 @@ function lookAt(dataDir: string, nodeName?: string): Promise<OfflineData> {
 
 async function recovered(dir: string): Promise<string> {
   const data = await lookAt(dir);
-  return recover(data, planRecovery(toRecoverable(data), address, random, 0));
+  return recover(data, planRecovery(toRecoverable(data), { address }, random, 0));
 }
 
 /** Returns the path of the snapshot that a recovery of `dataOfThree` writes. */

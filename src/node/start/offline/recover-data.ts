@@ -49,14 +49,19 @@ export function toRecoverable<Data extends DiskContents>({
  */
 export function planRecovery(
   data: Recoverable<DiskContents>,
-  address: string,
+  { address, holdsVersion }: { readonly address: string; readonly holdsVersion?: boolean },
   random: Random,
   timeMs: number,
 ): Recovery {
   const { nodeId, servers, durable, last, state } = data;
   const known = servers.find(({ id }) => id === nodeId);
   const self = { id: nodeId, address: known?.address ?? address, suffrage: 'voter' } as const;
-  const cluster = { id: newClusterId(random), version: clusterVersions.current };
+  // The trust state lets access files and tokens outlast the change of cluster ID.
+  const held = Math.max(state.cluster?.version ?? 0, clusterVersions.trust);
+  const cluster = {
+    id: newClusterId(random),
+    version: holdsVersion ? held : clusterVersions.current,
+  };
   const index = last.index + 1;
   const source = { trust: state.subjects.trust, clusterId: data.cluster?.id ?? '' };
   const subjects = withRestoredAccess(

@@ -50,7 +50,7 @@ export async function planRestore(
   const { backup, clusterId } = await readBackup(data);
   const { byName, trust } = backup.subjects;
   const source = { clusterId, trust, subjects: [...byName.values()] };
-  const access = accessToRestore(source, withUsers, clusterVersions.current);
+  const access = accessToRestore(source, withUsers, clusterVersions.current, []);
   const subjects = withRestoredAccess(noSubjects, access);
   const self = {
     id: nodeName,

@@ -87,7 +87,8 @@ async function planRevisions(run: Run, steps: readonly Step[]) {
     const parts = splitPlan(step.changes, keysMax);
     splitSteps.push({ ...step, parts });
     if (parts.length === 1) continue;
-    const until = keysMax < limits.txnListMax ? ' until all nodes are upgraded' : '';
+    const until =
+      keysMax < limits.txnListMax ? ' until all nodes are upgraded and none has hold-version' : '';
     why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(keysMax, 'key')}${until}`;
   }
   const revisions = splitSteps.flatMap(({ parts }) => parts).length;

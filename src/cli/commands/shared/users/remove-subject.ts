@@ -138,7 +138,7 @@ function printRevocationNote(run: Run, user: string, areRevoked: boolean): Promi
   if (areRevoked) return printNote(run, `revoked every certificate issued to ${user} so far`);
   return printNote(
     run,
-    'this cluster cannot revoke certificates until every member is upgraded',
+    'this cluster cannot revoke certificates until every member is upgraded and none has hold-version',
     `after the upgrade, and before reusing the name, run 'mokv cert revoke --user ${user} --force'`,
   );
 }

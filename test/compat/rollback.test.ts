@@ -1,0 +1,190 @@
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
+import { until } from '../support/poll.ts';
+import { KeyCluster } from '../support/processes/key-cluster.ts';
+import { KeyLoad } from '../support/processes/key-load.ts';
+import { currentProgram, NodeProcess } from '../support/processes/mokv-process.ts';
+import { untilVoters } from '../support/processes/node-clusters.ts';
+import {
+  hasReleased,
+  newestRelease,
+  releasedCommits,
+  releasedProgram,
+  versionOf,
+} from '../support/processes/released-build.ts';
+import { connectWithAccess, ManagedCluster } from '../support/released/managed-cluster.ts';
+import { isFullRun } from '../support/run-length.ts';
+import { seededRandom, testSeed } from '../support/seeded-random.ts';
+
+/** Each test starts about a dozen nodes sequentially. */
+const timeoutMs = 300_000;
+
+const hold = { MOKV_HOLD_VERSION: 'true' };
+
+/** The newest release with a lower cluster version than this build's, and the first with managed nodes. */
+const release040 = '20fae4b';
+
+const releases = isFullRun ? releasedCommits : [release040, newestRelease];
+
+for (const commit of releases) {
+  const isThere = hasReleased(commit, `tests of the rollback to ${commit}`);
+  describe.runIf(isThere)(`after an upgrade from ${commit} with hold-version`, () => {
+    const release = { version: versionOf(commit), program: '' };
+    const hasManagedNodes = releasedCommits.indexOf(commit) >= releasedCommits.indexOf(release040);
+    beforeAll(async () => {
+      release.program = await releasedProgram(commit);
+    });
+
+    it('three nodes go back under load', () => rollBackThree(release), timeoutMs);
+    it('one node goes back', () => rollBackOne(release, hasManagedNodes), timeoutMs);
+    if (hasManagedNodes && (isFullRun || commit === release040))
+      it('a managed cluster goes back', () => rollBackManaged(release), timeoutMs);
+  });
+}
+
+interface Release {
+  readonly version: string;
+  readonly program: string;
+}
+
+async function rollBackThree({ version, program }: Release): Promise<void> {
+  const cluster = await KeyCluster.start(program);
+  onTestFinished(() => cluster.end());
+  const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const random = seededRandom(testSeed + 2);
+  const load = new KeyLoad(cluster, {
+    random,
+    callersPerClient: 1,
+    timeoutMs: 30_000,
+    pauseMs: 20,
+  });
+  const untilChanges = (): Promise<unknown> => {
+    const enough = load.changes + 50;
+    return until('more changes', () => load.changes >= enough || undefined);
+  };
+  await load.start();
+  await untilChanges();
+  const { cluster: before } = await statusOf(n1);
+  // One member is enough, whether it leads or follows.
+  await restart(n3, currentProgram, hold);
+  for (const node of [n2, n1]) await restart(node, currentProgram);
+  for (const leader of [n2, n3]) {
+    await cluster.makeLeader(leader);
+    await untilChanges();
+    await cluster.compact(leader);
+    expect(await statusOf(leader)).toMatchObject({
+      cluster: before,
+      hold: { members: ['n3'], release: version },
+    });
+  }
+  // The member that holds the version comes back with an empty disk, and gets a snapshot.
+  await cluster.makeLeader(n2);
+  expect(await n3.end('SIGTERM')).toBe(0);
+  await untilChanges();
+  expect((await statusOf(n2)).hold.members).toEqual(['n3']);
+  await rm(join(cluster.home, 'n3'), { recursive: true });
+  await n3.start();
+  await n2.run(['wait', '--nodes', '3', '--timeout', '60s']);
+  await untilVoters(n2, ['n1', 'n2', 'n3']);
+  await untilChanges();
+  await cluster.restartAll();
+  await untilChanges();
+  await cluster.compact(n1);
+
+  for (const node of cluster.nodes) await restart(node, program);
+  await cluster.makeLeader(n3);
+  await untilChanges();
+  expect((await statusOf(n3)).cluster).toEqual(before);
+  expect((await load.finish()).wrong).toEqual([]);
+}
+
+async function rollBackOne({ version, program }: Release, canRecover: boolean): Promise<void> {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-rollback-'));
+  const node = await NodeProcess.create(home, ['--node-name', 'n1']);
+  onTestFinished(async () => {
+    await node.end('SIGKILL');
+    await rm(home, { recursive: true });
+  });
+  const backup = join(home, 'held.snap');
+  node.program = program;
+  await node.start();
+  await succeed(node, 'set before 1');
+  await restart(node, currentProgram, hold);
+  await succeed(node, 'set compacted 2');
+  await succeed(node, 'raft compact n1');
+  await succeed(node, 'set logged 3');
+  await succeed(node, `snapshot save ${backup}`);
+  expect((await statusOf(node)).hold).toEqual({ members: ['n1'], release: version });
+  const data = await succeed(node, 'export -o json');
+
+  await restart(node, program);
+  expect(await succeed(node, 'export -o json')).toBe(data);
+  await succeed(node, `snapshot restore ${backup} -y`, program);
+
+  await restart(node, currentProgram, hold);
+  await node.end('SIGTERM');
+  // The command does not get the variable, as under sudo.
+  const recovery = await node.run(['data', 'recover', '-y']);
+  expect(recovery.code, recovery.stderr).toBe(0);
+  expect(recovery.stderr.includes(`so it cannot go back to ${version}`)).toBe(!canRecover);
+  node.program = canRecover ? program : currentProgram;
+  await node.start();
+  expect(await succeed(node, 'get logged')).toBe('3');
+
+  await restart(node, currentProgram);
+  await succeed(node, 'set finished 4');
+  await expect
+    .poll(() => statusOf(node))
+    .toMatchObject({ cluster: { version: clusterVersions.current }, hold: null });
+}
+
+async function rollBackManaged({ version, program }: Release): Promise<void> {
+  await using cluster = new ManagedCluster(program);
+  const first = await cluster.init([]);
+  const second = await cluster.join(await cluster.invite(first));
+  await cluster.join(await cluster.invite(first));
+  await untilVoters(first, ['n1', 'n2', 'n3']);
+  await cluster.install(currentProgram, { ...hold, MOKV_LEADER_PRIORITY: '0' });
+  expect((await statusOf(first)).hold).toEqual({ members: ['n1', 'n2', 'n3'], release: version });
+
+  const run = (line: string, stdin = '') => cluster.run(first, line.split(' '), stdin);
+  await run('set app/color blue');
+  const access = await run('user add ann --credential certificate --out -');
+  const policy = await readFile(join(first.home, '.mokv/policy.csv'), 'utf8');
+  await run('acl policy set -', `${policy}p, ann, app/*, read\n`);
+  // Like the recovery above, this command does not get the variable.
+  const init = await second.run(['init', '--leader-priority', '50', '--verify-every', '5m']);
+  expect(init.stderr).toContain('--leader-priority is not remembered');
+  await cluster.join(await cluster.invite(first));
+  await run('wait --nodes 4');
+  await cluster.run(second, ['raft', 'compact', 'n2']);
+
+  await cluster.install(program);
+  await run('wait --nodes 4');
+  expect(await readFile(join(second.home, '.mokv/managed.yaml'), 'utf8')).toContain('verify-every');
+  for (const node of cluster.nodes) {
+    await using ann = await connectWithAccess(access, node);
+    const { value } = await ann.get('app/color', { consistency: 'stale' });
+    expect(Buffer.from(value).toString()).toBe('blue');
+  }
+}
+
+async function statusOf(node: NodeProcess) {
+  return JSON.parse(await succeed(node, 'status -j'));
+}
+
+async function succeed(node: NodeProcess, line: string, program = currentProgram): Promise<string> {
+  const env = { MOKV_TIMEOUT: '60s' };
+  const { code, stdout, stderr } = await node.run(line.split(' '), { program, env });
+  expect(code, `mokv ${line}: ${stderr}`).toBe(0);
+  return stdout;
+}
+
+async function restart(node: NodeProcess, program: string, env = {}): Promise<void> {
+  expect(await node.end('SIGTERM')).toBe(0);
+  Object.assign(node, { program, env });
+  await node.start();
+}
