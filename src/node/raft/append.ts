@@ -73,7 +73,7 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
     lastWriteMs: Math.max(lastWriteMs, 1),
     candidates: recentCandidates(state),
     isDrained: conditions.isDrained,
-    isUnfit: isUnfit(state),
+    isUnfit: isUnfit(state) || state.now < state.unfitUntil,
     priority: conditions.priority,
     unapplied: (restore?.snapshot.index ?? state.applyingIndex) - appliedIndex,
   };

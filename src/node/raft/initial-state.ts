@@ -77,6 +77,7 @@ export function initialState(options: RaftOptions): RaftState {
     slowWritesMs: 0,
     catchUp: { logBytesMax: 0, waitMs: 0, waitingSince: undefined, cooldownUntil: 0 },
     lastYield: undefined,
+    unfitUntil: Number.NEGATIVE_INFINITY,
     handedOverAt: Number.NEGATIVE_INFINITY,
     priorityHandovers: 0,
     heldTerm: undefined,

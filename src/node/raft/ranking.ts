@@ -14,7 +14,7 @@ const limits = {
 export const ranks = {
   unresponsive: 0,
   behind: 1,
-  /** Stopping, or diverged from the majority. */
+  /** Stopping, diverged from the majority, or recently unable to replicate as the leader. */
   unfit: 2,
   slowDisk: 3,
   drained: 4,

@@ -95,6 +95,11 @@ export interface RaftState {
   lastYield:
     | { readonly at: number; readonly term: number; readonly peerWriteMs: number }
     | undefined;
+  /**
+   * Until when this node reports that it is unfit to lead, after it stepped down because of its links. Otherwise, a
+   * successor with a slow disk would hand the leadership straight back.
+   */
+  unfitUntil: number;
   /** When this node last began a handover of its own accord (handover.ts). */
   handedOverAt: number;
   /** Handovers for priority since a leadership last lasted. Followers copy the leader's count. */

@@ -23,7 +23,10 @@ const limits = {
   singleWriteFactor: 10,
   /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
-  /** Cooldown, in election timeouts, before a re-elected leader may step down again because of stalled replication. */
+  /**
+   * Cooldown, in election timeouts, after stepping down because of stalled replication. Until it ends, the node ranks as
+   * unfit to lead, and does not step down for that reason again if it is re-elected.
+   */
   retryTimeouts: 20,
 } as const;
 
@@ -44,6 +47,7 @@ export function tickProgress(state: RaftState, leadership: Leadership): void {
     transferOrStepDown(state, leadership, 'its disk is much slower than those of the others');
   } else if (hasWorseLinks(state, leadership)) {
     recordYield(state, leadership);
+    state.unfitUntil = state.now + limits.retryTimeouts * state.settings.electionTimeoutMs;
     stepDown(state, 'its entries do not reach a majority, its heartbeats do');
   }
 }
