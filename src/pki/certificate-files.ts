@@ -1,8 +1,8 @@
-import { access, link, rename, rm } from 'node:fs/promises';
+import { access, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError, toFileError } from '../shared/files/file-error.ts';
-import { replaceFiles } from '../shared/files/replace-files.ts';
+import { linkOrCopy, replaceFiles } from '../shared/files/replace-files.ts';
 import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
 import { type PemBlock, parseKeyPair, parsePem } from '../shared/formats/pem.ts';
 import { type CertificateWithKey, type LoadedAuthority, loadAuthority } from './authority.ts';
@@ -116,7 +116,7 @@ async function backUp(path: string): Promise<void> {
   const old = `${path}.old`;
   try {
     await rm(old, { force: true });
-    await link(path, old);
+    await linkOrCopy(path, old);
   } catch (error) {
     throw toFileError(error, 'write', old);
   }

@@ -51,14 +51,16 @@ export function signNextCrl(
 }
 
 /**
- * Writes `crl.pem` to the CA directory and to each node directory. The file contains the newly signed CRLs and the
- * unchanged CRLs of other CAs.
+ * Writes `crl.pem` to the CA directory and to each node directory. `update` returns the newly signed CRLs and the
+ * unchanged CRLs of other CAs. It runs again if another process changes the file, so that no revocation is lost.
  */
 export function publishCrls(
   directory: string,
-  signed: readonly SignedCrl[],
-  kept: readonly RevocationList[],
+  update: (old: readonly RevocationList[]) => readonly (SignedCrl | RevocationList)[],
 ): Promise<string[]> {
-  const texts = [...signed.map(({ pem }) => pem), ...kept.map(({ der }) => revocationListPem(der))];
-  return publishFile(directory, crlName, texts.join(''));
+  return publishFile(directory, crlName, async () =>
+    update(await readCrls(directory))
+      .map((list) => ('pem' in list ? list.pem : revocationListPem(list.der)))
+      .join(''),
+  );
 }

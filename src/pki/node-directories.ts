@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkNodeName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
-import { errnoCodeOf, toFileError } from '../shared/files/file-error.ts';
+import { errnoCodeOf, ignoreMissingFile, toFileError } from '../shared/files/file-error.ts';
 import { type Identity, issueIdentity } from './authority.ts';
 import {
   authorityBase,
@@ -14,7 +14,7 @@ import {
 } from './certificate-files.ts';
 import { isHostName, toSubjectAltName } from './certificate-names.ts';
 import { createIdentitySet, type GeneratedFiles, plainFileNames } from './identity-set.ts';
-import { makePrivateDirectory, writeNewFile } from './private-file.ts';
+import { changeFile, makePrivateDirectory, writeNewFile } from './private-file.ts';
 import type { Profiles } from './profiles.ts';
 
 /** Name of the CRL file in a certificate directory. */
@@ -53,16 +53,24 @@ export async function listNodeDirectories(directory: string): Promise<string[]> 
 export async function publishFile(
   directory: string,
   name: string,
-  text: string,
+  createText: () => Promise<string> | string,
 ): Promise<string[]> {
-  const made: string[] = [];
+  const made = new Set<string>();
+  const original = join(directory, name);
   for (const folder of [directory, ...(await listNodeDirectories(directory))]) {
     const path = join(folder, name);
-    if ((await isPresent(path)) && (await readBytes(path)).equals(Buffer.from(text))) continue;
-    await writeNewFile({ path, text, access: 'public', ifPresent: 'replace' });
-    made.push(path);
+    await changeFile(
+      () => readBytes(path).catch(ignoreMissingFile),
+      async (old) => {
+        // Copy from the original, to which another process may have added since.
+        const text = Buffer.from(await (path === original ? createText() : readBytes(original)));
+        if (old?.equals(text)) return undefined;
+        made.add(path);
+        return { path, text, access: 'public', ifPresent: 'replace' };
+      },
+    );
   }
-  return made;
+  return [...made];
 }
 
 /**

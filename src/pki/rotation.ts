@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { authorityId } from '../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../shared/errors.ts';
-import { listTemporaryFiles } from '../shared/files/replace-files.ts';
+import { cancelWrites } from '../shared/files/replace-files.ts';
 import { type CertificateWithKey, createAuthority } from './authority.ts';
 import {
   authorityPaths,
@@ -25,6 +25,7 @@ import { publishFile } from './node-directories.ts';
 import { makePrivateDirectory, writeNewFile } from './private-file.ts';
 import { builtInProfiles } from './profiles.ts';
 import { findCandidates, renewCertificates } from './renewal.ts';
+import type { RevocationList } from './revocation-list.ts';
 
 const limits = { crlValidityMs: 365 * 86_400_000 } as const;
 
@@ -156,11 +157,13 @@ export async function distrustAuthority(
   if (lists.some((list) => isDropped(list.authority))) {
     const authority = await readAuthority(directory);
     const dates = { thisUpdate: now, nextUpdate: new Date(now.getTime() + limits.crlValidityMs) };
-    const signed = signNextCrl({ authority, serials: [] }, lists, dates);
-    const others = lists.filter(
-      (list) => !isDropped(list.authority) && !isSameAuthority(list.authority, kept),
-    );
-    made.push(...(await publishCrls(directory, [signed], others)));
+    const isKept = (list: RevocationList): boolean =>
+      !isDropped(list.authority) && !isSameAuthority(list.authority, kept);
+    const paths = await publishCrls(directory, (old) => [
+      signNextCrl({ authority, serials: [] }, old, dates),
+      ...old.filter(isKept),
+    ]);
+    made.push(...paths);
   }
   const trusted = await readCertificates(authorityPaths(directory).certificate);
   const remaining = trusted.filter((one) => !isDropped(one));
@@ -175,7 +178,7 @@ function publishAuthorities(
   directory: string,
   authorities: readonly X509Certificate[],
 ): Promise<string[]> {
-  return publishFile(directory, `${authorityBase}.pem`, authorities.join(''));
+  return publishFile(directory, `${authorityBase}.pem`, () => authorities.join(''));
 }
 
 async function copyKey(from: string, path: string): Promise<void> {
@@ -194,8 +197,7 @@ async function copyKey(from: string, path: string): Promise<void> {
 export async function removeRotation(directory: string): Promise<void> {
   const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
   // A crash while ca-key.pem was being written leaves a copy in a temporary file.
-  for (const path of await listTemporaryFiles(authorityPaths(directory).key))
-    await rm(path, { force: true });
+  await cancelWrites(authorityPaths(directory).key);
   for (const path of [old.key, next.key, next.certificate, old.certificate])
     await rm(path, { force: true });
   await rm(rotationDirectory(directory), { recursive: true, force: true });

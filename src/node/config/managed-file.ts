@@ -1,18 +1,10 @@
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { type NewFile, replaceIfUnchanged, writeNewFile } from '../../pki/private-file.ts';
+import { changeFile, type NewFile, writeNewFile } from '../../pki/private-file.ts';
 import { managedFileName } from '../../shared/cluster/names.ts';
-import { MokvError } from '../../shared/errors.ts';
 import { type ConfigEntry, type RawValue, readConfigFile } from './config-file.ts';
 import type { ConfigKeyName } from './config-keys.ts';
-
-const limits = {
-  attemptsMax: 20,
-  /** Maximum random delay before the first retry. It grows, so that writers with a slow disk stop canceling each other. */
-  retryMs: 20,
-} as const;
 
 /** Setting values as written in a config file. Relative paths resolve against cert-dir. */
 export type RememberedSettings = Readonly<Partial<Record<ConfigKeyName, RawValue>>>;
@@ -105,21 +97,19 @@ export function writeManagedFile(certDir: string, file: ManagedFile): Promise<vo
  * Replaces the file with the result of `change`, unless that is undefined or the same. The node and `mokv init` may both
  * be writing, so `change` runs again if the file has changed in the meantime.
  */
-export async function changeManagedFile(
+export function changeManagedFile(
   certDir: string,
   change: (
     file: ManagedFile | undefined,
   ) => Promise<ManagedFile | undefined> | ManagedFile | undefined,
 ): Promise<void> {
-  for (let attempt = 1; attempt <= limits.attemptsMax; attempt++) {
-    const file = await readManagedFile(certDir);
-    const next = await change(file);
-    if (next === undefined || isDeepStrictEqual(file, next)) return;
-    const isUnchanged = async () => isDeepStrictEqual(file, await readManagedFile(certDir));
-    if (await replaceIfUnchanged(toNewFile(certDir, next), isUnchanged)) return;
-    await delay(Math.random() * limits.retryMs * attempt);
-  }
-  throw new MokvError('CONFIG', `another process keeps changing ${managedFileIn(certDir)}`);
+  return changeFile(
+    () => readManagedFile(certDir),
+    async (file) => {
+      const next = await change(file);
+      return next && !isDeepStrictEqual(file, next) ? toNewFile(certDir, next) : undefined;
+    },
+  );
 }
 
 /** Changes some fields. Writes nothing if they already have these values, or if the file has been deleted. */

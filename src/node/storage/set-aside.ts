@@ -1,7 +1,6 @@
-import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncPath } from '../../shared/files/replace-files.ts';
+import { cloneOrCopy, linkOrCopy, syncPath } from '../../shared/files/replace-files.ts';
 import { exists, syncFilesIn } from './directory.ts';
 import { diskError } from './disk-error.ts';
 
@@ -77,14 +76,4 @@ async function copyTo(unfinished: string, dir: string): Promise<void> {
     await cloneOrCopy(join(dir, file), join(unfinished, file));
   }
   await syncFilesIn(unfinished);
-}
-
-/** Falls back to copying on file systems that do not support hard links. */
-function linkOrCopy(from: string, to: string): Promise<void> {
-  return link(from, to).catch(() => cloneOrCopy(from, to));
-}
-
-/** Uses a copy-on-write clone (reflink) if the file system supports it. */
-function cloneOrCopy(from: string, to: string): Promise<void> {
-  return copyFile(from, to, constants.COPYFILE_FICLONE);
 }

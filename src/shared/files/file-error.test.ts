@@ -4,7 +4,7 @@ import { toFileError } from './file-error.ts';
 describe('toFileError', () => {
   it.each([
     ['EACCES', 'FILE_PERMISSION', 'permission denied'],
-    ['EROFS', 'FILE_PERMISSION', 'permission denied'],
+    ['EROFS', 'FILE_PERMISSION', 'the file system is read-only'],
     ['ENOENT', 'CONFIG', 'no such file or directory'],
     ['EISDIR', 'CONFIG', 'it is a directory'],
     ['ELOOP', 'CONFIG', 'too many levels of symbolic links'],

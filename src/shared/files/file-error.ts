@@ -10,9 +10,13 @@ export function toFileError(cause: unknown, action: string, path: string): MokvE
   switch (errnoCodeOf(cause)) {
     case 'EACCES':
     case 'EPERM':
-    case 'EROFS':
       return new MokvError('FILE_PERMISSION', `${failed}: permission denied`, {
         hint: `check the permissions with: ls -ld ${path}`,
+        cause,
+      });
+    case 'EROFS':
+      return new MokvError('FILE_PERMISSION', `${failed}: the file system is read-only`, {
+        hint: 'use a path on a writable file system',
         cause,
       });
     case 'ENOENT':

@@ -1,8 +1,11 @@
+import { execFileSync } from 'node:child_process';
+import { promises } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { replaceFiles } from './replace-files.ts';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { linkOrCopy, replaceFiles } from './replace-files.ts';
 
 let directory: string;
 
@@ -51,5 +54,42 @@ it('restricts permissions before writing', async () => {
   await replaceFiles({
     path: join(directory, 'key'),
     content: async (_, temporary) => expect((await stat(temporary)).mode & 0o777).toBe(0o600),
+  });
+});
+
+it('does not replace a special file', async () => {
+  const path = join(directory, 'pipe');
+  execFileSync('mkfifo', [path]);
+  await expect(replaceFiles({ path, content: 'new' })).rejects.toThrow('a device, pipe or socket');
+  expect((await stat(path)).isFIFO()).toBe(true);
+});
+
+describe('without hard links', () => {
+  beforeEach(() => {
+    const error = Object.assign(new Error('no links'), { code: 'EPERM' });
+    const link = vi.spyOn(promises, 'link').mockRejectedValue(error);
+    syncBuiltinESMExports();
+    return () => {
+      link.mockRestore();
+      syncBuiltinESMExports();
+    };
+  });
+
+  it('lets exactly one writer create a file', async () => {
+    const path = join(directory, 'new');
+    const results = await Promise.allSettled(
+      ['0', '1', '2'].map((content) => replaceFiles({ path, content, ifPresent: 'refuse' })),
+    );
+    const codes = results.map((one) => (one.status === 'rejected' ? one.reason.code : 'OK'));
+    expect(codes.toSorted()).toEqual(['ALREADY_EXISTS', 'ALREADY_EXISTS', 'OK']);
+    expect(await readFile(path, 'utf8')).toBe(`${codes.indexOf('OK')}`);
+    expect(await readdir(directory)).toEqual(['new']);
+  });
+
+  it('copies a file with its mode', async () => {
+    const [from, to] = [join(directory, 'key'), join(directory, 'key.old')];
+    await writeFile(from, 'secret', { mode: 0o600 });
+    await linkOrCopy(from, to);
+    expect(await stat(to)).toMatchObject({ mode: 0o100600, size: 6, nlink: 1 });
   });
 });

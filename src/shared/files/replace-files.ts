@@ -1,6 +1,17 @@
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, link, open, readdir, rename, rm } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import {
+  copyFile,
+  type FileHandle,
+  link,
+  lstat,
+  open,
+  readdir,
+  rename,
+  rm,
+} from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { MokvError } from '../errors.ts';
 import { errnoCodeOf, rethrowFileError, toFileError } from './file-error.ts';
 
 export const privateMode = 0o600;
@@ -26,22 +37,23 @@ export interface Replacement {
 
 /**
  * Atomically replaces each file: writes and syncs a temporary file, renames it, and syncs the directory. All files are
- * written before any is renamed. Symbolic links are replaced, not followed. Issues one file operation at a time, as
- * `onSpareThread` requires. Errors are converted by `toFileError`.
+ * written before any is renamed. Symbolic links are replaced, not followed, and special files are rejected. Issues one
+ * file operation at a time, as `onSpareThread` requires. Errors are converted by `toFileError`.
  */
 export async function replaceFiles(...files: readonly Replacement[]): Promise<void> {
   const unfinished = new Map<string, Replacement>();
   try {
     for (const file of files) {
+      await rejectSpecialFile(file.path);
       const temporary = temporaryPath(file);
       unfinished.set(temporary, file);
       await write(temporary, file).catch(rethrowFileError('write', file.path));
     }
     for (const [temporary, { path, ifPresent }] of unfinished) {
-      // Unlike rename, link fails if the target exists. It leaves the temporary file, which is removed below.
-      await (ifPresent === 'refuse' ? link : rename)(temporary, path).catch(
-        rethrowFileError('write', path),
-      );
+      await (ifPresent === 'refuse' ? linkNew : rename)(temporary, path).catch((error: unknown) => {
+        throw toRenameError(error, path);
+      });
+      // A link leaves the temporary file, which is removed below.
       if (ifPresent !== 'refuse') unfinished.delete(temporary);
     }
   } finally {
@@ -49,6 +61,48 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
   }
   const durable = files.filter(({ isTemporary }) => !isTemporary);
   for (const path of new Set(durable.map((file) => dirname(file.path)))) await syncDirectory(path);
+}
+
+async function rejectSpecialFile(path: string): Promise<void> {
+  const found = await lstat(path).catch(() => undefined);
+  if (found === undefined || found.isFile() || found.isSymbolicLink()) return;
+  const kind = found.isDirectory() ? 'a directory' : 'a device, pipe or socket';
+  throw new MokvError('CONFIG', `cannot write ${path}: it is ${kind}`, {
+    hint: 'use the path of a regular file',
+  });
+}
+
+/** Unlike rename, fails if the target exists. Without hard links, as on FAT, it claims the name with an empty file. */
+async function linkNew(temporary: string, path: string): Promise<void> {
+  try {
+    await link(temporary, path);
+  } catch {
+    await (await open(path, 'wx', privateMode)).close();
+    await rename(temporary, path).catch(async (error: unknown) => {
+      await rm(path);
+      throw error;
+    });
+  }
+}
+
+function toRenameError(cause: unknown, path: string): MokvError {
+  const explain = (reason: string, hint: string): MokvError =>
+    new MokvError('DISK', `cannot replace ${path}: ${reason}`, { hint, cause });
+  if (errnoCodeOf(cause) === 'ENOENT')
+    return explain('another process is writing or removing it', 'try again when it has finished');
+  if (errnoCodeOf(cause) === 'EBUSY' && process.platform !== 'win32')
+    return explain('it is a mount point', 'mount its directory instead of the single file');
+  return toFileError(cause, 'write', path);
+}
+
+/** Falls back to copying on file systems that do not support hard links. */
+export function linkOrCopy(from: string, to: string): Promise<void> {
+  return link(from, to).catch(() => cloneOrCopy(from, to));
+}
+
+/** Uses a copy-on-write clone (reflink) if the file system supports it. */
+export function cloneOrCopy(from: string, to: string): Promise<void> {
+  return copyFile(from, to, constants.COPYFILE_FICLONE);
 }
 
 export async function syncDirectory(path: string): Promise<void> {
@@ -64,12 +118,17 @@ function temporaryPath({ path, suffix }: Replacement): string {
   return join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}.tmp`);
 }
 
-/** Lists the randomly named temporary files for `path`, of writes that are in progress or have crashed. */
-export async function listTemporaryFiles(path: string): Promise<string[]> {
+/**
+ * Removes the randomly named temporary files for `path`, except `own`. This cleans up after crashes, and makes the
+ * writes that are in progress fail.
+ */
+export async function cancelWrites(path: string, own?: string): Promise<void> {
   const prefix = `.${basename(path)}.`;
-  return (await readdir(dirname(path)))
-    .filter((name) => name.startsWith(prefix) && /^\w+\.tmp$/.test(name.slice(prefix.length)))
-    .map((name) => join(dirname(path), name));
+  for (const name of await readdir(dirname(path))) {
+    const other = join(dirname(path), name);
+    if (other !== own && name.startsWith(prefix) && /^\w+\.tmp$/.test(name.slice(prefix.length)))
+      await rm(other, { force: true });
+  }
 }
 
 async function write(temporary: string, file: Replacement): Promise<void> {

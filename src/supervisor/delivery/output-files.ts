@@ -2,10 +2,10 @@ import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf, ignoreMissingFile } from '../../shared/files/file-error.ts';
+import { followLinks } from '../../shared/files/follow-links.ts';
 import { privateMode, syncDirectory } from '../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import type { Entry } from '../keys/key-entries.ts';
-import { followLinks } from './follow-links.ts';
 import { writeInPlace } from './in-place.ts';
 import { type OutputFile, type StagedFile, stageFile, toWriteError } from './staged-file.ts';
 

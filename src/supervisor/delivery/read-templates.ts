@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import { absolutePath, followLinks } from '../../shared/files/follow-links.ts';
 import { readTextFile } from '../../shared/files/small-file.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
-import { absolutePath, followLinks } from './follow-links.ts';
 import type { TemplateFile } from './output-files.ts';
 
 export interface TemplatePaths {

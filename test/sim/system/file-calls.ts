@@ -191,6 +191,7 @@ function statOf(inode: Inode) {
     size: isFile ? inode.bytes.length : 0,
     nlink: isFile && !inode.isLinked ? 0 : 1,
     uid: process.getuid?.(),
+    isFile: () => isFile,
     isSymbolicLink: () => false,
   };
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -261,6 +261,17 @@ describe('mokv cert revoke', () => {
     const ca = new X509Certificate(await readFile(inHome('ca.pem')));
     const [list] = await readRevocationFile(inHome('crl.pem'), [ca]);
     expect([list?.number, [...(list?.revoked.keys() ?? [])]]).toEqual([2n, [serial, '0ABC']]);
+  });
+
+  it('keeps every revocation of concurrent commands, also in node directories', async () => {
+    await mkdir(inHome('nodes/n1'), { recursive: true });
+    const serials = ['0A', '0B', '0C', '0D'];
+    await Promise.all(serials.map((serial) => cert(['revoke', serial])));
+    const ca = new X509Certificate(await readFile(inHome('ca.pem')));
+    for (const name of ['crl.pem', 'nodes/n1/crl.pem']) {
+      const [list] = await readRevocationFile(inHome(name), [ca]);
+      expect([...(list?.revoked.keys() ?? [])].sort()).toEqual(serials);
+    }
   });
 
   it('creates an empty CRL that can be extended later and does not affect inspect', async () => {

@@ -3,7 +3,7 @@ import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { authorityPaths, readOtherAuthority } from '../../../pki/ca-directory.ts';
 import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { readAuthority } from '../../../pki/certificate-files.ts';
-import { publishCrls, readCrls, signNextCrl } from '../../../pki/directory-crls.ts';
+import { publishCrls, type SignedCrl, signNextCrl } from '../../../pki/directory-crls.ts';
 import { crlName } from '../../../pki/node-directories.ts';
 import type { RevocationList } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -55,18 +55,22 @@ export class LocalCrl {
 
   /** Writes a new CRL with the existing entries plus the targets that this CA may have issued. */
   async add(targets: readonly Target[], days: number): Promise<CrlRecord> {
-    const old = await readCrls(this.#directory);
     const thisUpdate = new Date();
     const nextUpdate = new Date(thisUpdate.getTime() + days * dayMs);
-    const signed = this.#authorities.map((authority) => {
-      const serials = targets
-        .filter((one) => mayHaveIssued(authority, one))
-        .map(({ serial }) => serial);
-      return signNextCrl({ authority, serials }, old, { thisUpdate, nextUpdate });
-    });
     const isForeign = (list: RevocationList): boolean =>
       this.#authorities.every(({ certificate }) => !isSameAuthority(certificate, list.authority));
-    await publishCrls(this.#directory, signed, old.filter(isForeign));
+    let old: readonly RevocationList[] = [];
+    let signed: readonly SignedCrl[] = [];
+    await publishCrls(this.#directory, (lists) => {
+      old = lists;
+      signed = this.#authorities.map((authority) => {
+        const serials = targets
+          .filter((one) => mayHaveIssued(authority, one))
+          .map(({ serial }) => serial);
+        return signNextCrl({ authority, serials }, old, { thisUpdate, nextUpdate });
+      });
+      return [...signed, ...old.filter(isForeign)];
+    });
     const serials = [...new Set(signed.flatMap((list) => list.serials))];
     return {
       file: join(this.#directory, crlName),

@@ -1,4 +1,4 @@
-import { readdir, realpath, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { type Document, parseDocument } from 'yaml';
@@ -15,8 +15,9 @@ import {
   type SavedContexts,
 } from '../../../client/contexts/parse-contexts.ts';
 import { getContext } from '../../../client/contexts/resolve-connection.ts';
-import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
+import { changeFile, makePrivateDirectory } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { followLinks } from '../../../shared/files/follow-links.ts';
 import { splitEndpoints } from '../../../shared/net/host-port.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
@@ -153,9 +154,9 @@ export async function pinContext(
 }
 
 /**
- * Edits the contexts file, preserving its comments. `change` receives the YAML document and the parsed contexts. The
- * result is validated before it replaces the file, which only its owner can read. Imported files and remembered
- * members that no context uses any more are deleted.
+ * Edits the contexts file, preserving its comments. `change` receives the YAML document and the parsed contexts, and
+ * runs again if another process changes the file. The result is validated before it replaces the file, which only its
+ * owner can read. Imported files and remembered members that no context uses any more are deleted.
  */
 export async function changeContexts(
   environment: Environment,
@@ -163,17 +164,22 @@ export async function changeContexts(
 ): Promise<void> {
   const path = requiredPath(environment);
   const place = { path, home: environment.home };
-  const text = readContextText(path) ?? '';
-  const saved = parseContexts(text, place);
-  const document = parseDocument(text);
-  change(document, saved);
-  const changed = document.toString();
-  const remaining = parseContexts(changed, place);
+  let saved: SavedContexts = { contexts: {} };
+  let remaining = saved;
+  await changeFile(
+    () => readContextText(path) ?? '',
+    async (old) => {
+      saved = parseContexts(old, place);
+      const document = parseDocument(old);
+      change(document, saved);
+      const text = document.toString();
+      remaining = parseContexts(text, place);
+      await makePrivateDirectory(dirname(path));
+      // Follow symlinks, since the file may live in a dotfiles repository.
+      return { path: await followLinks(path), text, access: 'private', ifPresent: 'replace' };
+    },
+  );
   const kept = referencedFiles(remaining);
-  await makePrivateDirectory(dirname(path));
-  // Follow symlinks, since the file may live in a dotfiles repository.
-  const target = await realpath(path).catch(() => path);
-  await writeNewFile({ path: target, text: changed, access: 'private', ifPresent: 'replace' });
   for (const file of referencedFiles(saved)) {
     const isImported = dirname(file) === importDirectory(environment);
     if (isImported && !kept.includes(file)) await rm(file, { force: true });

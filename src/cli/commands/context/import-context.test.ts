@@ -127,3 +127,15 @@ it('keeps secrets out of the REPL history', async () => {
   }
   expect(await readFile(path, 'utf8')).toBe(`${harmless}\n`);
 });
+
+it('keeps every context that concurrent commands add, and imports a name only once', async () => {
+  const names = ['c1', 'c2', 'c3', 'c4', 'c5', 'c6'];
+  const results = await Promise.all([
+    ...names.map((name) => mokv(`context add ${name} -e ${name}:1`)),
+    ...[1, 2].map(() => mokv('context import - --name twice', {}, access)),
+  ]);
+  expect(results.map(({ exit }) => exit).sort()).toEqual([0, 0, 0, 0, 0, 0, 0, 4]);
+  const { stdout } = await mokv('context list');
+  for (const name of [...names, 'twice']) expect(stdout).toContain(name);
+  expect(await imported()).toHaveLength(2);
+});

@@ -8,7 +8,6 @@ import {
 } from '../../../client/connection/credentials.ts';
 import { type Access, parseAccess } from '../../../client/contexts/access-file.ts';
 import { systemCa } from '../../../client/contexts/connection-environment.ts';
-import { readContexts } from '../../../client/contexts/context-file.ts';
 import { readDevCluster } from '../../../client/contexts/dev-cluster-file.ts';
 import { tokenSuffix } from '../../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
@@ -56,18 +55,7 @@ export async function importContext(
       .slice(0, 63) ||
       'imported');
   checkName(name);
-  const saved = await readContexts(environment);
-  if (Object.hasOwn(saved.contexts, name) && !options.force) {
-    throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
-      hint: 'choose another name with --name, or overwrite it with --force',
-    });
-  }
-  // Switch to the imported context automatically only if the user has no cluster configured yet. Otherwise, the import
-  // would silently redirect their commands to a different cluster.
-  const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
-  const current = options.use || isFirst || saved.current === name;
-  const production = access.production || saved.contexts[name]?.production || undefined;
-  await saveContext(environment, { ...access, production }, { name, current });
+  const current = await saveContext(run, access, name);
   await run.clients?.close();
   await printResult(run, {
     lines: [`OK context ${name} is ${user} at ${endpoints.join(',')}`],
@@ -120,13 +108,14 @@ function checkCredential(
 }
 
 /**
- * Saves the context. Secrets go in separate files, because users often publish the contexts file with their dotfiles.
+ * Saves the context, and resolves with whether it is the current one. Secrets go in separate files, because users often
+ * publish the contexts file with their dotfiles.
  */
 async function saveContext(
-  environment: Environment,
-  { endpoints, serverName, cluster, production, ca, cert, key, token }: Access,
-  { name, current }: { readonly name: string; readonly current: boolean },
-): Promise<void> {
+  { environment, options }: LocalRun<typeof importContextFlags>,
+  { endpoints, serverName, cluster, ca, cert, key, token, ...access }: Access,
+  name: string,
+): Promise<boolean> {
   const directory = importDirectory(environment);
   await makePrivateDirectory(directory);
   // Add a random suffix, because a renamed or replaced context may still have files under this name.
@@ -145,11 +134,23 @@ async function saveContext(
       cert: (await save('.pem', cert)) ?? (await save(tokenSuffix, token)),
       key: await save('-key.pem', key),
     };
-    await changeContexts(environment, (document) => {
+    let current = false;
+    await changeContexts(environment, (document, saved) => {
+      if (Object.hasOwn(saved.contexts, name) && !options.force) {
+        throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
+          hint: 'choose another name with --name, or overwrite it with --force',
+        });
+      }
+      // Switch to the imported context automatically only if the user has no cluster configured yet. Otherwise, the
+      // import would silently redirect their commands to a different cluster.
+      const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
+      current = options.use || isFirst || saved.current === name;
+      const production = access.production || saved.contexts[name]?.production || undefined;
       const fields = { endpoints, ...files, serverName, cluster, production };
       document.setIn(['contexts', name], document.createNode(fields));
       if (current) document.setIn(['current'], name);
     });
+    return current;
   } catch (error) {
     for (const path of written) await rm(path, { force: true });
     throw error;
