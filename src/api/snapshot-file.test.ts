@@ -104,6 +104,16 @@ describe('a snapshot file', () => {
     expect(await readdir(join(dir, 'partly'))).toEqual([]);
   });
 
+  it('is not mixed with an earlier save that is still in progress', async () => {
+    const path = join(dir, 'twice');
+    async function* interrupted(): AsyncGenerator<Uint8Array> {
+      await save(path, snapshotParts(keys));
+      yield Buffer.from('the rest of the earlier save');
+    }
+    await expect(writeSnapshotFile(path, interrupted())).rejects.toThrow('another process');
+    expect((await readSnapshotFile(path)).origin.keys).toBe(3);
+  });
+
   it('is corrupt if its key count differs from its header', async () => {
     const path = join(dir, 'short');
     await save(path, snapshotParts(keys, { announced: 4 }));

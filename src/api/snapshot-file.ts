@@ -4,7 +4,7 @@ import { type FileHandle, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
-import { replaceFiles } from '../shared/files/replace-files.ts';
+import { cancelWrites, replaceFiles } from '../shared/files/replace-files.ts';
 import { rejectEtcdDatabase } from '../shared/formats/text.ts';
 import {
   type BackupSize,
@@ -96,16 +96,19 @@ export async function* encodeSnapshotFile(
 }
 
 /**
- * Writes to FILE.part and renames it once it is synced and passes `verify`. Leaves no file behind on failure.
+ * Writes a temporary file, and renames it once it is synced and passes `verify`. Leaves no file behind on failure.
+ * Without a `suffix` for that file, each writer has its own, and a later writer makes an earlier one fail.
  * @returns the file size in bytes.
  */
 export async function writeSnapshotFile(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
-  verify?: (part: string) => Promise<unknown>,
+  { verify, ...naming }: { verify?: (part: string) => Promise<unknown>; suffix?: string } = {},
 ): Promise<number> {
   let bytes = 0;
   const content = async (file: FileHandle, part: string): Promise<void> => {
+    // Only a cleanup, which fails in a directory that can't be listed.
+    await cancelWrites(path, part).catch(() => undefined);
     for await (const block of toBlocks(chunks)) {
       await file.writeFile(block);
       await file.datasync();
@@ -113,7 +116,7 @@ export async function writeSnapshotFile(
     }
     await verify?.(part);
   };
-  await replaceFiles({ path, content, suffix: '.part' });
+  await replaceFiles({ path, content, ...naming });
   return bytes;
 }
 

@@ -1,11 +1,15 @@
 import { existsSync } from 'node:fs';
 import { childEnvironment } from '../shared/child-environment.ts';
 
-/** Like `process.exit`, but does not wait for a DNS lookup, which cannot be canceled and may take 10 s or more. */
+/**
+ * Like `process.exit`, but does not wait for work that cannot be canceled: a DNS lookup, which may take 10 s or more,
+ * or after a signal (exit codes above 128), I/O on a pipe, which may block forever.
+ */
 export function exitProcess(exitCode: number): never {
   // Registered last, so that the other exit handlers still run.
   process.once('exit', () => {
-    if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap'))
+    const blocking = exitCode > 128 ? /^(GetAddrInfoReq|FSReq)/ : /^GetAddrInfoReq/;
+    if (process.getActiveResourcesInfo().some((name) => blocking.test(name)))
       exitWithoutThreads(exitCode);
   });
   process.exit(exitCode);

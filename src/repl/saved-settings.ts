@@ -3,6 +3,7 @@ import { makePrivateDirectory, writeNewFile } from '../pki/private-file.ts';
 import { MokvError } from '../shared/errors.ts';
 import { wrapError } from '../shared/failures.ts';
 import { ignoreMissingFile } from '../shared/files/file-error.ts';
+import { followLinks } from '../shared/files/follow-links.ts';
 import { readTextFile } from '../shared/files/small-file.ts';
 import { splitText, wordsOf } from '../terminal/shell-words.ts';
 import { asDotCommand } from './interpreter/dot-commands.ts';
@@ -33,5 +34,10 @@ export async function writeSettings(path: string | undefined, settings: Settings
   if (path === undefined) return;
   await makePrivateDirectory(dirname(path));
   const text = serializeSettings(settings);
-  await writeNewFile({ path, text, access: 'private', ifPresent: 'replace' });
+  await writeNewFile({
+    path: await followLinks(path),
+    text,
+    access: 'private',
+    ifPresent: 'replace',
+  });
 }

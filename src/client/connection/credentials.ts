@@ -12,7 +12,7 @@ import {
 import { anyServerName } from '../../shared/cluster/names.ts';
 import { MokvError, withHint } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
-import { readSmallFileSync } from '../../shared/files/small-file.ts';
+import { readCredentialFile } from '../../shared/files/small-file.ts';
 import {
   buildSecureContext,
   keyMismatchText,
@@ -358,7 +358,7 @@ function createReader(
 
 function readBytes(file: string, hint: string): Buffer {
   try {
-    return readSmallFileSync(file).bytes;
+    return readCredentialFile(file);
   } catch (error) {
     throw error instanceof MokvError && error.code === 'CONFIG' ? withHint(error, hint) : error;
   }

@@ -1,4 +1,5 @@
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -84,4 +85,19 @@ it('trims a file that has grown too long', async () => {
 it('reports which file it cannot use', async () => {
   await expect(History.open(directory)).rejects.toThrow(MokvError);
   await expect(History.open(directory)).rejects.toThrow(`cannot read ${directory}`);
+});
+
+it('neither reads nor restricts a special file', async () => {
+  const pipe = join(directory, 'pipe');
+  execFileSync('mkfifo', ['-m', '666', pipe]);
+  await (await History.open(pipe)).add('get a');
+  expect((await stat(pipe)).mode & 0o777).toBe(0o666);
+});
+
+it('rewrites the target of a symbolic link', async () => {
+  const [target, link] = [join(directory, 'target'), join(directory, 'link')];
+  await writeFile(target, 'get a\nauth secret\n');
+  await symlink(target, link);
+  await History.open(link);
+  expect(await readFile(target, 'utf8')).toBe('get a\n');
 });

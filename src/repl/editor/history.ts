@@ -3,7 +3,9 @@ import { dirname, join } from 'node:path';
 import type { Environment } from '../../cli/framework/environment.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { ignoreMissingFile, rethrowFileError } from '../../shared/files/file-error.ts';
-import { readSmallText } from '../../shared/files/small-file.ts';
+import { followLinks } from '../../shared/files/follow-links.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { isStream } from '../../shared/files/stream-file.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { joinLines, splitText, trySplitTyped } from '../../terminal/shell-words.ts';
 
@@ -25,11 +27,11 @@ export class History {
   }
 
   /**
-   * Loads the history file, or creates an in-memory history if `path` is undefined. Rejects with a FILE_PERMISSION,
-   * CONFIG or DISK error.
+   * Loads the history file, or creates an in-memory history if `path` is undefined or a stream such as /dev/null. Rejects
+   * with a FILE_PERMISSION, CONFIG or DISK error.
    */
   static async open(path: string | undefined): Promise<History> {
-    if (path === undefined) return new History(undefined, []);
+    if (path === undefined || (await isStream(path))) return new History(undefined, []);
     await makePrivateDirectory(dirname(path));
     const entries = await readEntries(path).catch(rethrowFileError('read', path));
     return new History(path, entries.reverse().slice(0, limits.entriesMax));
@@ -66,17 +68,22 @@ export function historyPath(environment: Environment): string | undefined {
  * 0.2 and earlier.
  */
 async function readEntries(path: string): Promise<string[]> {
-  const text = await readSmallText(path, { bytesMax: limits.fileBytesMax }).catch(
+  const file = await readSmallFile(path, { bytesMax: limits.fileBytesMax }).catch(
     ignoreMissingFile,
   );
-  if (text === undefined) return [];
-  await chmod(path, 0o600);
-  const saved = text.split('\n').filter((line) => line !== '');
+  if (file === undefined) return [];
+  if ((file.stats.mode & 0o077) !== 0) await chmod(path, 0o600);
+  const saved = `${file.bytes}`.split('\n').filter((line) => line !== '');
   const entries = saved.filter(mayBeSaved);
   if (entries.length === saved.length && saved.length <= 2 * limits.entriesMax) return entries;
   const kept = entries.slice(-limits.entriesMax);
   const cut = kept.map((entry) => `${entry}\n`).join('');
-  await writeNewFile({ path, text: cut, access: 'private', ifPresent: 'replace' });
+  await writeNewFile({
+    path: await followLinks(path),
+    text: cut,
+    access: 'private',
+    ifPresent: 'replace',
+  });
   return kept;
 }
 

@@ -52,6 +52,17 @@ export function readSmallFileSync(path: string): SmallFile {
   }
 }
 
+/** The last content of each pipe, by path. */
+const pipeContents = new Map<string, Buffer>();
+
+/** Returns the previous content of a drained pipe such as `<(…)`, because one command may create several clients. */
+export function readCredentialFile(path: string): Buffer {
+  const { bytes, stats } = readSmallFileSync(path);
+  if (!stats.isFIFO()) return bytes;
+  if (bytes.length > 0) pipeContents.set(path, bytes);
+  return pipeContents.get(path) ?? bytes;
+}
+
 /** Reads a small machine-written file as UTF-8. */
 export async function readSmallText(path: string, rules?: FileRules): Promise<string> {
   return (await readSmallFile(path, rules)).bytes.toString();

@@ -7,6 +7,7 @@ import { listNodeDirectories } from '../../../pki/node-directories.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
+import { isStream } from '../../../shared/files/stream-file.ts';
 import { parseCertificates } from '../../../shared/formats/pem.ts';
 import { accessPrefix } from '../../../shared/text/secret-text.ts';
 import { readDocument } from '../../framework/arguments/read-input.ts';
@@ -23,8 +24,8 @@ export interface CredentialFile {
 /** Reads a PEM file or an access file, or stdin for `-`. */
 export async function readCredential(run: LocalRun, path: string): Promise<CredentialFile> {
   const { name, content } =
-    path === '-'
-      ? { name: 'stdin', content: await readDocument(run, path) }
+    path === '-' || (await isStream(path))
+      ? { name: path === '-' ? 'stdin' : path, content: await readDocument(run, path) }
       : await readPemFile(path);
   // Both formats are ASCII, so dropping NUL bytes decodes the UTF-16 that PowerShell writes.
   const text = content.toString().replaceAll('\0', '');

@@ -7,6 +7,7 @@ import {
 import { encodeOrigin, type SnapshotOrigin } from '../../../api/snapshot-head.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { isStdout, isStream, writeStream } from '../../../shared/files/stream-file.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { flag } from '../../framework/arguments/flags.ts';
@@ -17,25 +18,35 @@ import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 
 export const replaceFileFlag = flag('--force', 'overwrite an existing file');
 
-/** Opens a snapshot, passes its parts to `consume`, and returns the result of `consume`. */
+/**
+ * Opens a snapshot, passes its parts to `consume`, and returns the result of `consume`. `canRestart` is false for a
+ * stream, where partial output can't be taken back.
+ */
 type SnapshotSource = <Result>(
   consume: (parts: SnapshotParts) => Promise<Result>,
+  canRestart: boolean,
 ) => Promise<Result>;
+
+interface Saved {
+  readonly origin: SnapshotOrigin;
+  readonly fileBytes: number;
+}
 
 export async function saveParts(
   run: LocalRun<typeof replaceFileFlag>,
   file: string,
   source: SnapshotSource,
 ): Promise<void> {
-  if (file === '-') return saveToStdout(run, source);
-  if (!run.options.force && existsSync(file)) {
+  if (await isStdout(file)) return saveToStdout(run, source);
+  const isFile = !(await isStream(file));
+  if (isFile && !run.options.force && existsSync(file)) {
     throw new MokvError('ALREADY_EXISTS', `${file} already exists`, {
       hint: 'choose another name, or pass --force to overwrite it',
     });
   }
-  const { origin, result: fileBytes } = await saveWithProgress(run, source, (pieces) =>
-    writeSnapshotFile(file, pieces),
-  );
+  const { origin, fileBytes } = await (isFile
+    ? saveWithProgress(run, source, (pieces) => writeSnapshotFile(file, pieces), true)
+    : writeStream(file, run.signal, (put) => saveToStream(run, source, put)));
   const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
   const record = { file, ...encodeOrigin(origin), file_bytes: fileBytes };
   await printResult(run, { lines: [line], record });
@@ -47,29 +58,39 @@ async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void
       hint: "specify a file, or redirect stdout: 'mokv snapshot save - > backup.snap'",
     });
   }
-  let hasOutput = false;
+  await saveToStream(run, source, (piece) => write(run.stdout, piece));
+}
+
+async function saveToStream(
+  run: LocalRun,
+  source: SnapshotSource,
+  put: (piece: Uint8Array) => Promise<void>,
+): Promise<Saved> {
+  let bytes = 0;
   try {
-    await saveWithProgress(run, source, async (pieces) => {
+    return await saveWithProgress(run, source, async (pieces) => {
       for await (const piece of pieces) {
-        hasOutput = true;
-        await write(run.stdout, piece);
+        bytes += piece.length;
+        await put(piece);
       }
+      return bytes;
     });
   } catch (error) {
-    if (!hasOutput || !(hasCode(error, 'RESOURCE_EXHAUSTED') || hasCode(error, 'UNAVAILABLE')))
+    if (bytes === 0 || !(hasCode(error, 'RESOURCE_EXHAUSTED') || hasCode(error, 'UNAVAILABLE')))
       throw error;
     throw wrapError(error, {
       message: `the snapshot is incomplete: ${error.message}`,
-      hint: "a snapshot on stdout cannot resume after a long pause or a failover; save it to a file first: 'mokv snapshot save FILE'",
+      hint: "a snapshot on stdout or a pipe cannot resume after a long pause or a failover; save it to a file first: 'mokv snapshot save FILE'",
     });
   }
 }
 
-async function saveWithProgress<Result>(
+async function saveWithProgress(
   run: LocalRun,
   source: SnapshotSource,
-  consume: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
-): Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }> {
+  consume: (pieces: AsyncIterable<Uint8Array>) => Promise<number>,
+  canRestart = false,
+): Promise<Saved> {
   let started: { readonly origin: SnapshotOrigin; readonly progress: Progress } | undefined;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
@@ -81,9 +102,10 @@ async function saveWithProgress<Result>(
     started.progress.set(records);
   };
   try {
-    const result = await source((parts) => consume(encodeSnapshotFile(parts, onRecords)));
+    const encode = (parts: SnapshotParts) => consume(encodeSnapshotFile(parts, onRecords));
+    const fileBytes = await source(encode, canRestart);
     invariant(started !== undefined, 'a snapshot must contain at least a header');
-    return { origin: started.origin, result };
+    return { origin: started.origin, fileBytes };
   } finally {
     started?.progress.end();
   }

@@ -1,4 +1,5 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -217,6 +218,24 @@ it('leaves no file if the server aborts', async () => {
       'mokv: snapshot download failed: unexpected end of data\nhint: nothing was saved; try again\n',
   });
   expect(await readdir(dir)).toEqual([]);
+});
+
+it.each(['', ' --force'])('saves%s to a pipe, and restores from one', async (force) => {
+  const pipe = join(dir, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const [saved, bytes] = await Promise.all([mokv(`snapshot save ${pipe}${force}`), readFile(pipe)]);
+  expect(saved.stdout).toContain(`to ${pipe}, ${bytes.length} B`);
+  const [restored] = await Promise.all([
+    mokv(`snapshot restore ${pipe} -y`),
+    writeFile(pipe, bytes),
+  ]);
+  expect(restored).toMatchObject({ exit: 0, stderr: '' });
+  const [truncated] = await Promise.all([
+    mokv(`snapshot verify ${pipe}`),
+    writeFile(pipe, bytes.subarray(0, -1)),
+  ]);
+  expect(truncated.stderr).toContain(`${pipe} is corrupt`);
+  expect((await stat(pipe)).isFIFO()).toBe(true);
 });
 
 function mokv(line: string, options: CommandRun = {}): Promise<CommandResult> {

@@ -9,12 +9,13 @@ import { encodeOrigin } from '../../../api/snapshot-head.ts';
 import { runWithRestarts } from '../../../client/run-with-restarts.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { isStream } from '../../../shared/files/stream-file.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient, withTransferClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../../framework/arguments/flags.ts';
-import { withSpooledStdin } from '../../framework/arguments/read-input.ts';
+import { withSpooledInput } from '../../framework/arguments/read-input.ts';
 import {
   type CommandContext,
   defineCommand,
@@ -123,10 +124,9 @@ async function dismissStoppedBackups(run: Run): Promise<void> {
 }
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
-  return saveParts(run, file, (consume) =>
+  return saveParts(run, file, (consume, canRestart) =>
     withTransferClient(run, ({ cluster }, call) => {
-      // A save to stdout can't be retried, because the partial output has already been written.
-      if (file === '-') return consume(cluster.saveSnapshot(call));
+      if (!canRestart) return consume(cluster.saveSnapshot(call));
       return runWithRestarts((started) => consume(tapParts(cluster.saveSnapshot(call), started)));
     }),
   );
@@ -293,19 +293,20 @@ export async function verifySnapshotFile(run: LocalRun, path: string): Promise<S
   }
 }
 
-/** Calls `use` with the file's path. For `-`, spools stdin to a temporary file first. */
-export function withFile<Result>(
+/** Calls `use` with a path that it can read repeatedly. Spools a stream, or stdin for `-`, to a temporary file. */
+export async function withFile<Result>(
   context: CommandContext,
   file: string,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
-  if (file !== '-') return use(file);
+  if (file !== '-' && !(await isStream(file))) return use(file);
+  const name = file === '-' ? 'stdin' : file;
   const readSpooled = (path: string): Promise<Result> =>
     use(path).catch((error: unknown) => {
       if (!(error instanceof MokvError && error.message.startsWith(path))) throw error;
-      throw wrapError(error, { message: error.message.replace(path, 'stdin') });
+      throw wrapError(error, { message: error.message.replace(path, () => name) });
     });
-  return withSpooledStdin(context, (head) => checkMagic(head, 'stdin'), readSpooled);
+  return withSpooledInput(context, file, (head) => checkMagic(head, name), readSpooled);
 }
 
 export function describeSnapshot({ origin }: SnapshotContents): string {

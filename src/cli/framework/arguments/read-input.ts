@@ -1,8 +1,7 @@
-import { createReadStream, createWriteStream } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { rethrowFileError, toFileError } from '../../../shared/files/file-error.ts';
@@ -100,7 +99,8 @@ async function* streamChunks(
   stream: Readable,
   signal: AbortSignal,
 ): AsyncGenerator<string | Uint8Array, void, void> {
-  using _ = onAbort(signal, () => stream.destroy(new MokvError('CANCELLED', 'interrupted')));
+  // The error ends the iteration, which destroys the stream. `destroy` alone would wait for a blocked read of a pipe.
+  using _ = onAbort(signal, () => stream.emit('error', new MokvError('CANCELLED', 'interrupted')));
   yield* stream;
 }
 
@@ -212,15 +212,16 @@ function valueTooLongError(): MokvError {
 }
 
 /**
- * Copies stdin to a temporary file that only this user can read, and passes its path to `use`. `checkHead` validates
- * the first bytes, so that an endless stream in the wrong format can't fill the disk.
+ * Copies a stream, or stdin for `-`, to a temporary file that only this user can read, and passes its path to `use`.
+ * `checkHead` validates the first bytes, so that an endless stream in the wrong format can't fill the disk.
  */
-export async function withSpooledStdin<Result>(
-  { stdin, signal }: InputContext,
+export async function withSpooledInput<Result>(
+  context: InputContext,
+  file: string,
   checkHead: (head: Buffer) => void,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
-  if (stdin.isTTY) {
+  if (file === '-' && context.stdin.isTTY) {
     throw new MokvError('USAGE', 'no input given, and stdin is a terminal', {
       hint: 'specify a file, or pipe one to stdin',
     });
@@ -228,20 +229,15 @@ export async function withSpooledStdin<Result>(
   const directory = await createTemporaryDirectory('mokv-stdin-');
   const path = join(directory, 'data');
   try {
-    const file = createWriteStream(path, { mode: 0o600 });
-    await pipeline(stdin, (chunks) => withHeadChecked(chunks, checkHead), file, { signal }).catch(
-      rethrowFileError('write', path),
-    );
+    const chunks = withHeadChecked(openInput(context, file).chunks, checkHead);
+    await writeFile(path, chunks, { mode: 0o600 }).catch(rethrowFileError('write', path));
     return await use(path);
   } finally {
     await rm(directory, { recursive: true });
   }
 }
 
-async function* withHeadChecked(
-  chunks: AsyncIterable<string | Uint8Array>,
-  check: (head: Buffer) => void,
-) {
+async function* withHeadChecked(chunks: Input['chunks'], check: (head: Buffer) => void) {
   let head: Buffer | undefined = Buffer.alloc(0);
   for await (const chunk of chunks) {
     head &&= Buffer.concat([head, Buffer.from(chunk)]);

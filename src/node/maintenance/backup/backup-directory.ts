@@ -61,7 +61,8 @@ export class BackupDirectory {
     const checkAborted = (): void => signal.throwIfAborted();
     const verify = (part: string) => readSnapshotFile(part, checkAborted);
     const pieces = this.#withSpaceCheck(encodeSnapshotFile(parts, checkAborted));
-    return { file, bytes: await onSpareThread(() => writeSnapshotFile(file, pieces, verify)) };
+    const write = () => writeSnapshotFile(file, pieces, { verify, suffix: '.part' });
+    return { file, bytes: await onSpareThread(write) };
   }
 
   /** Keeps the `keep` newest backups, always including `file`. Sorts by log index because timestamps may be wrong. */

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
-import { lstat } from 'node:fs/promises';
+import { lstat, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { mokv } from '../../../../api/gen/messages.js';
 import type { SubjectChange } from '../../../../client/administration/access-client.ts';
@@ -11,7 +11,9 @@ import { noAuthorityReason, signUserCertificate } from '../../../../pki/user-cer
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure, wrapError } from '../../../../shared/failures.ts';
 import { replaceFiles } from '../../../../shared/files/replace-files.ts';
+import { isStdout, isStream, writeStream } from '../../../../shared/files/stream-file.ts';
 import { parseCertificates } from '../../../../shared/formats/pem.ts';
+import { invariant } from '../../../../shared/invariant.ts';
 import { notAfterOf } from '../../../../shared/net/certificate-validity.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
 import { shellWord } from '../../../../shared/text/shell-word.ts';
@@ -22,6 +24,11 @@ import { isJson, printResult, write } from '../../../framework/output/output.ts'
 import type { FileOptions } from './credential-flags.ts';
 import { type FilePlan, isLocalOnly, planFile } from './plan-file.ts';
 import { expiryText, printWarnings } from './subject-output.ts';
+
+const limits = {
+  /** Disk space to reserve. An access file has about 2 KiB, and more with several CAs. */
+  reservedBytes: 16 * 1024,
+} as const;
 
 export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
   rejectSecret(note, '--note');
@@ -71,11 +78,18 @@ export async function issueFile(
     const plan = await planFile(run, client, call);
     const { connection } = plan;
     const issue = { client, call, change, options: run.options };
-    const issued = await withOutputFile(run, out, async (put) => {
-      const credential = await issueCredential(issue, plan);
-      await put(formatAccess({ user: change.name, ...connection, ...credential.secrets }));
-      return credential;
+    let issued: Issued | undefined;
+    await writeOutput(run, out, async () => {
+      issued = await issueCredential(issue, plan);
+      return formatAccess({ user: change.name, ...connection, ...issued.secrets });
+    }).catch((error: unknown) => {
+      if (issued === undefined || !(error instanceof MokvError)) throw error;
+      throw wrapError(error, {
+        message: `the credential for ${change.name} was issued, but not saved: ${error.message}`,
+        hint: `mokv user issue ${change.name} --out FILE`,
+      });
     });
+    invariant(issued !== undefined, 'an access file must contain a credential');
     const isLocal = !run.options.address && connection.endpoints.every(isLocalOnly);
     const local = `${connection.endpoints[0]} is only reachable from this machine; for remote use, start the node with --bind-addr 0.0.0.0:8401 or pass --address, and issue another file`;
     return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
@@ -83,33 +97,40 @@ export async function issueFile(
 }
 
 async function checkOutputPath({ options }: Run, out: string): Promise<void> {
-  if (out === '-') {
+  if (await isStdout(out)) {
     if (isJson(options.output))
-      throw new MokvError('USAGE', 'cannot use --out - with JSON output: both write to stdout');
+      throw new MokvError(
+        'USAGE',
+        `cannot use --out ${out} with JSON output: both write to stdout`,
+      );
   } else if (out === '' || out.endsWith('/')) {
     throw new MokvError('USAGE', '--out requires a file name');
-  } else if (await lstat(out).catch(() => undefined)) {
+  } else if (!(await isStream(out)) && (await lstat(out).catch(() => undefined))) {
     throw new MokvError('ALREADY_EXISTS', `${out} already exists`, {
       hint: 'choose another name for --out, or remove the file',
     });
   }
 }
 
-/** Opens the output file before running `work`, to avoid issuing a credential that can't be saved. */
-function withOutputFile(
-  { stdout }: Run,
+/** Opens the output and reserves disk space before calling `issue`, to avoid a credential that can't be saved. */
+async function writeOutput(
+  { stdout, signal }: Run,
   path: string,
-  work: (put: (text: string) => Promise<void>) => Promise<Issued>,
-): Promise<Issued> {
-  if (path === '-') return work((text) => write(stdout, text));
-  let issued: Issued;
+  issue: () => Promise<string>,
+): Promise<void> {
+  if (await isStdout(path)) return write(stdout, await issue());
+  if (await isStream(path)) return writeStream(path, signal, async (put) => put(await issue()));
   return replaceFiles({
     path,
     ifPresent: 'refuse',
-    content: async (file) => {
-      issued = await work((text) => file.writeFile(text));
+    content: async (file, temporary) => {
+      // A second handle leaves the position of `file` at the start.
+      await writeFile(temporary, Buffer.alloc(limits.reservedBytes), { flag: 'r+', flush: true });
+      const text = await issue();
+      await file.writeFile(text);
+      await file.truncate(Buffer.byteLength(text));
     },
-  }).then(() => issued);
+  });
 }
 
 async function issueCredential(
@@ -207,7 +228,7 @@ export async function printIssued(
   { lines, record }: { readonly lines: readonly string[]; readonly record: object },
 ): Promise<void> {
   const { out: file = '-' } = run.options;
-  if (file !== '-') {
+  if (!(await isStdout(file))) {
     const next = `next: share the file securely; the recipient runs: mokv context import ${shellWord(basename(file))}`;
     await printResult(run, {
       lines: [...lines, `made ${file} with ${summary}`, next],

@@ -11,7 +11,7 @@ import { readUserAuthority } from '../../../../pki/ca-directory.ts';
 import { canceled } from '../../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
-import { readPemFile } from '../../../../shared/files/small-file.ts';
+import { readCredentialFile } from '../../../../shared/files/small-file.ts';
 import { type PemCertificate, parseCertificates } from '../../../../shared/formats/pem.ts';
 import {
   isLoopback,
@@ -54,7 +54,7 @@ export async function planFile(
     client.getServers(call),
     client.access.whoAmI(call),
   ]);
-  const own = publicCa ? undefined : await readTrustedCertificates(security.cacert);
+  const own = publicCa ? undefined : readTrustedCertificates(security.cacert);
   const trusted = own && status.managed ? await applyRotation(own, client, call) : own;
   const wantsToken = credential === 'token' || publicCa;
   if (wantsToken && !caller.takesTokens)
@@ -124,14 +124,12 @@ function acceptedBy(
   return both.length > 0 ? both : trusted;
 }
 
-async function readTrustedCertificates({
+function readTrustedCertificates({
   value,
   content,
-}: Sourced<string>): Promise<readonly PemCertificate[] | undefined> {
+}: Sourced<string>): readonly PemCertificate[] | undefined {
   if (value === systemCa) return undefined;
-  return parseCertificates(
-    content ? { name: value, content: content() } : await readPemFile(value),
-  );
+  return parseCertificates({ name: value, content: content?.() ?? readCredentialFile(value) });
 }
 
 /** The caller's own access file may lack the cluster's new CA, or still contain the one that it has dropped. */
