@@ -14,7 +14,7 @@ import { checkStoreFits } from '../runtime/memory/check-fit.ts';
 import type { Pacer } from '../runtime/pacer/pacer.ts';
 import { type OpenedStorage, openStorage, segmentBytesIn } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
-import type { Storage } from '../storage/storage.ts';
+import type { SnapshotSource, Storage } from '../storage/storage.ts';
 import { fromCallback } from './local-node.ts';
 import type { BaseParts } from './node-parts.ts';
 
@@ -117,7 +117,7 @@ export function replicaDisk(
 
 /** Loads the store from a snapshot, and waits for `onProgress` after each chunk. Without a snapshot the store is empty. */
 export async function loadStore(
-  storage: Storage,
+  storage: SnapshotSource,
   meta: SnapshotMeta | undefined,
   onProgress?: (progress: LoadProgress) => Promise<void> | void,
 ): Promise<Store> {

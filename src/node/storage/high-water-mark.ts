@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { Interval } from '../runtime/interval.ts';
 import { readFully, writeDataFile, writeFully } from './directory.ts';
@@ -144,10 +144,19 @@ interface FoundMark {
   readonly slot: number;
 }
 
-async function findMark(path: string): Promise<FoundMark> {
-  const handle = await open(path, 'r+').catch((error: unknown) => {
+/** Reads the mark without changing the file. Throws like `HighWaterMark.open`. */
+export async function readMark(path: string): Promise<Mark> {
+  return newestMark(path, await readFile(path).catch(rethrowMissing(path))).mark;
+}
+
+function rethrowMissing(path: string): (error: unknown) => never {
+  return (error) => {
     throw isMissing(error) ? corrupt(path, 'the high-water mark is missing', error) : error;
-  });
+  };
+}
+
+async function findMark(path: string): Promise<FoundMark> {
+  const handle = await open(path, 'r+').catch(rethrowMissing(path));
   try {
     const found = newestMark(path, await readFully(handle, 0, fileBytes));
     // Sync first: a killed process may have left this mark unsynced, and the next write overwrites the other slot.

@@ -7,14 +7,14 @@ export type LogDatabase = LevelDatabase;
 
 /**
  * Opens and locks the LevelDB at `path`. Use `createIfMissing` only for a path that has never held a log, or a corrupt
- * log could be silently replaced with an empty one.
+ * log could be silently replaced with an empty one. With `copy`, it opens that directory instead, but errors name `path`.
  */
 export async function openLogDatabase(
   path: string,
-  { createIfMissing }: { createIfMissing: boolean },
+  { createIfMissing, copy }: { createIfMissing: boolean; copy?: string },
 ): Promise<LogDatabase> {
   const { LevelDatabase } = await loadLevelDb();
-  const database = new LevelDatabase(path, createIfMissing);
+  const database = new LevelDatabase(copy ?? path, createIfMissing);
   try {
     await database.open();
   } catch (error) {
@@ -55,7 +55,11 @@ function openError(path: string, error: unknown): MokvError {
   return corrupt(path, `LevelDB cannot open the log: ${text.replaceAll(/\s+/g, ' ')}`, reason);
 }
 
-function inUseError(path: string, cause: unknown): MokvError {
+/** `isInUseError` recognizes it by the code of its cause. */
+export function inUseError(
+  path: string,
+  cause: unknown = Object.assign(new Error('the log is locked'), { code: 'LEVEL_LOCKED' }),
+): MokvError {
   return new MokvError('CONFIG', `${path}: another mokv is running on this data directory`, {
     hint: 'stop it, or use a different data-dir for this node',
     cause,

@@ -4,7 +4,7 @@ import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { syncPath } from '../../shared/files/replace-files.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
-import { type DurableState, inTerm } from '../raft/persistence.ts';
+import { type DurableState, type HardState, inTerm } from '../raft/persistence.ts';
 import { exists, prepareDirectory } from './directory.ts';
 import { corrupt, diskError, FailureLatch, type StorageFailure } from './disk-error.ts';
 import {
@@ -71,7 +71,7 @@ export async function segmentBytesIn(dir: string): Promise<number> {
   return bytes;
 }
 
-interface Paths {
+export interface Paths {
   readonly dir: string;
   readonly node: string;
   readonly log: string;
@@ -85,7 +85,7 @@ interface OpenContext extends StorageOptions {
   readonly opened: { close(): Promise<void> }[];
 }
 
-function pathsIn(dir: string): Paths {
+export function pathsIn(dir: string): Paths {
   return {
     dir,
     node: nodeFileIn(dir),
@@ -119,7 +119,8 @@ async function openChecked(context: OpenContext): Promise<OpenedStorage> {
   for (const path of [paths.log, paths.snapshots, paths.dir]) await syncPath(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
-  const entries = await reconcileLogWithSnapshot(paths, { log, found, snapshot });
+  const { entries, reset } = reconcileLogWithSnapshot(paths, found, snapshot);
+  if (reset !== undefined) await log.apply({ ...reset, entries: [] });
   for (const { name } of corrupt) await snapshots.remove(name);
   await snapshots.removeTemporaryFiles();
   await removeUnfinishedLogs(paths.dir);
@@ -153,7 +154,7 @@ async function openSnapshots(context: OpenContext, head: Head): Promise<Snapshot
  * Checks the log against the high-water mark. The log is written first, so it may be newer than the mark but never
  * older.
  */
-function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
+export function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
   if (head.generation < mark.generation) {
     const problem = `acknowledged writes were lost: the log ends at index ${head.last.index} (write ${head.generation}), but ${highWater} records index ${mark.lastIndex} (write ${mark.generation})`;
     throw corrupt(log, problem);
@@ -164,33 +165,32 @@ function checkMark({ log, highWater }: Paths, head: Head, mark: Mark): void {
   }
 }
 
-interface ReconcileInput {
-  readonly log: LogStore;
-  readonly found: LoadedLog;
-  readonly snapshot: SnapshotMeta | undefined;
+interface Reconciled {
+  readonly entries: readonly Entry[];
+  readonly reset?: { readonly hardState: HardState; readonly resetTo: SnapshotMeta };
 }
 
 /**
  * Returns the entries to start with. If the log does not match the snapshot, the node crashed right after installing
- * the snapshot. A snapshot is committed state, so the log is reset to start after it (Raft paper §7), as the
- * interrupted write would have done.
+ * the snapshot. A snapshot is committed state, so the log must be reset to start after it (Raft paper §7),
+ * as the interrupted write would have done.
  */
-async function reconcileLogWithSnapshot(
+export function reconcileLogWithSnapshot(
   paths: Paths,
-  input: ReconcileInput,
-): Promise<readonly Entry[]> {
-  const { found, snapshot, log: store } = input;
-  if (snapshot === undefined) return found.entries;
+  found: LoadedLog,
+  snapshot: SnapshotMeta | undefined,
+): Reconciled {
+  const { entries, head } = found;
+  if (snapshot === undefined) return { entries };
   const { base, last } = found.log;
   const { index, term } = snapshot;
-  if (index <= last.index && found.log.positionOf(index).term === term) return found.entries;
+  if (index <= last.index && found.log.positionOf(index).term === term) return { entries };
   if (index === base.index) {
     const problem = `snapshot ${index}-${term} does not match the log, which expects term ${base.term} at that index`;
     throw corrupt(paths.snapshots, problem);
   }
   // If the snapshot's term is later than the stored term, adopt it with no vote. Voting in that term would already have
   // updated the stored term.
-  const hardState = store.hardState.term >= term ? store.hardState : inTerm(store.hardState, term);
-  await store.apply({ hardState, resetTo: snapshot, entries: [] });
-  return [];
+  const hardState = head.hardState.term >= term ? head.hardState : inTerm(head.hardState, term);
+  return { entries: [], reset: { hardState, resetTo: snapshot } };
 }

@@ -4,7 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { syncPath } from '../../shared/files/replace-files.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import { makePrivateDirectory, type OpenToRead } from './directory.ts';
+import { exists, makePrivateDirectory, type OpenToRead } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 import { SnapshotFile, SnapshotSink } from './snapshot-file.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
@@ -37,7 +37,13 @@ export class SnapshotDirectory {
 
   static async open(path: string): Promise<SnapshotDirectory> {
     await makePrivateDirectory(path);
-    const names = (await readdir(path)).flatMap((file) => parseFileName(file) ?? []);
+    return SnapshotDirectory.list(path);
+  }
+
+  /** Like `open`, but does not create or change the directory. */
+  static async list(path: string): Promise<SnapshotDirectory> {
+    const files = (await exists(path)) ? await readdir(path) : [];
+    const names = files.flatMap((file) => parseFileName(file) ?? []);
     return new SnapshotDirectory(path, names.sort(newestFirst));
   }
 
@@ -99,6 +105,13 @@ export class SnapshotDirectory {
       path,
       `file name does not match its contents (snapshot ${file.meta.index}-${file.meta.term})`,
     );
+  }
+
+  /** Returns the length of the payload. Throws the errors of `openFile`. */
+  async sizeOf(name: SnapshotName): Promise<number> {
+    const file = await this.openFile(name);
+    await file.close();
+    return file.payloadBytes;
   }
 
   async remove(name: SnapshotName): Promise<void> {

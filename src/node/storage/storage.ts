@@ -18,6 +18,8 @@ interface StorageParts extends OpenFiles {
   readonly failure: FailureLatch;
 }
 
+export type SnapshotSource = Pick<Storage, 'snapshotSize' | 'readSnapshot'>;
+
 /**
  * A node's durable state: its log, hard state and snapshots.
  *
@@ -132,9 +134,7 @@ export class Storage {
   /** Returns the length of the payload. Throws the errors of readSnapshot. */
   async snapshotSize(meta: SnapshotMeta): Promise<number> {
     this.#requireOpen();
-    const file = await this.#files.snapshots.openFile(meta);
-    await file.close();
-    return file.payloadBytes;
+    return this.#files.snapshots.sizeOf(meta);
   }
 
   /** Waits for the in-flight write. Open snapshot sinks must be closed by their owners. */

@@ -1,7 +1,17 @@
-import { lstat, mkdtemp, readdir, readlink, rm, writeFile } from 'node:fs/promises';
+import {
+  access,
+  constants,
+  lstat,
+  mkdtemp,
+  readdir,
+  readlink,
+  rm,
+  writeFile,
+} from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errnoCodeOf } from './file-error.ts';
+import { withHint } from '../errors.ts';
+import { errnoCodeOf, toFileError } from './file-error.ts';
 import { readSmallText } from './small-file.ts';
 
 type Prefix = `mokv-${string}`;
@@ -15,8 +25,14 @@ const ownerFile = '.owner';
  */
 export async function createTemporaryDirectory(prefix: Prefix): Promise<string> {
   const scope = await pidScope();
-  await removeAbandoned(scope);
-  const path = await mkdtemp(join(tmpdir(), prefix));
+  // A container whose root file system or volume is read-only still has a writable /dev/shm.
+  const denial = await access(tmpdir(), constants.W_OK).catch(errnoCodeOf);
+  const parent = denial === 'EROFS' ? '/dev/shm' : tmpdir();
+  await removeAbandoned(parent, scope);
+  const path = await mkdtemp(join(parent, prefix)).catch((error: unknown) => {
+    const failure = toFileError(error, 'create a directory in', parent);
+    throw withHint(failure, 'set TMPDIR to a writable directory');
+  });
   // Ignore a full disk, so that the caller reports it and removes the directory.
   await writeFile(join(path, ownerFile), `${process.pid} ${scope}`).catch(() => undefined);
   return path;
@@ -32,10 +48,10 @@ async function pidScope(): Promise<string> {
   return `${hostname()} ${await readlink('/proc/self/ns/pid').catch(() => '')}`;
 }
 
-async function removeAbandoned(scope: string): Promise<void> {
-  for (const name of await readdir(tmpdir()).catch(() => [])) {
+async function removeAbandoned(parent: string, scope: string): Promise<void> {
+  for (const name of await readdir(parent).catch(() => [])) {
     if (!name.startsWith('mokv-')) continue;
-    const path = join(tmpdir(), name);
+    const path = join(parent, name);
     try {
       if (await isAbandoned(path, scope)) await rm(path, { recursive: true });
     } catch {

@@ -9,6 +9,7 @@ import type { DurableState } from '../../raft/persistence.ts';
 import { preserveOwner } from '../../storage/directory.ts';
 import { readDataOwner } from '../../storage/node-file.ts';
 import { type OpenedStorage, openStorage } from '../../storage/open-storage.ts';
+import { readStorage } from '../../storage/read-storage.ts';
 import { type LoadProgress, loadStore, serversOf } from '../replica-disk.ts';
 
 export interface DataLocation {
@@ -37,8 +38,8 @@ export interface OfflineData extends DiskContents {
 type LogPosition = Pick<Entry, 'index' | 'term'>;
 
 /**
- * Reads a data directory with the same checks as node startup. The directory stays readable by the version that wrote
- * it. Rejects with CONFIG if it is empty, in use or owned by another node, and whenever openStorage would.
+ * Reads a data directory with the same checks as node startup, without changing it. Rejects with CONFIG if it is empty,
+ * in use or owned by another node, and if openStorage would find a fault in the data.
  */
 export async function readOfflineData(
   location: DataLocation,
@@ -48,11 +49,11 @@ export async function readOfflineData(
   const owner = await readDataOwner(dataDir);
   if (owner === undefined) throw noDataError(dataDir);
   const nodeId = location.nodeName ?? owner;
-  return withStorage(dataDir, nodeId, async ({ storage, durable }) => {
+  return readStorage(dataDir, nodeId, async (durable, snapshots) => {
     if (lastLogPosition(durable).index === 0) throw noDataError(dataDir);
-    const store = await loadStore(storage, durable.snapshot, onProgress);
+    const store = await loadStore(snapshots, durable.snapshot, onProgress);
     return { dataDir, ...replayLog(nodeId, durable, store) };
-  });
+  }).catch(rethrowInUse(dataDir));
 }
 
 /** Applies all log entries to a store that has already been loaded from the snapshot. */
@@ -84,13 +85,17 @@ export function withStorage<Result>(
 
 function openIfNotInUse(dir: string, nodeId: string): Promise<OpenedStorage> {
   const onFailure = (): void => undefined; // ignored: the failing storage call also rejects
-  return openStorage({ dir, nodeId, onFailure }).catch((error: unknown) => {
+  return openStorage({ dir, nodeId, onFailure }).catch(rethrowInUse(dir));
+}
+
+function rethrowInUse(dir: string): (error: unknown) => never {
+  return (error) => {
     if (!isInUseError(error)) throw error;
     throw new MokvError('CONFIG', `${dir} is in use by a running node`, {
       hint: "stop the node first, or query it with 'mokv status' or 'mokv snapshot save'",
       cause: error,
     });
-  });
+  };
 }
 
 /** Whether `withStorage` failed because a node is using the directory. */

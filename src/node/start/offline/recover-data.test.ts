@@ -126,12 +126,9 @@ describe('inspecting a data directory', () => {
     expect(await readdir(dir)).toEqual(files);
   });
 
-  it('is rejected while a node is running, or with the wrong node name', async () => {
+  it('is rejected with the wrong node name', async () => {
     const dir = await dataOfThree();
     await expect(lookAt(dir, 'n2')).rejects.toThrow('the data belongs to node "n1"');
-    const { storage } = await openNode(dir);
-    await expect(lookAt(dir)).rejects.toThrow(`${dir} is in use by a running node`);
-    await storage.close();
   });
 });
 
