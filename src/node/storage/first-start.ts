@@ -56,7 +56,7 @@ export async function removeUnfinishedLogs(dir: string): Promise<void> {
   }
 }
 
-const unfinishedPrefix = 'log.new-';
+export const unfinishedPrefix = 'log.new-';
 
 async function writeFirstHead(path: string, nodeId: string): Promise<void> {
   const database = await openLogDatabase(path, { createIfMissing: true });

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { appendFile, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import {
   allowSegments,
   entriesBetween,
@@ -39,6 +39,15 @@ it('leaves the remains of a crash in place', async () => {
   await writeFile(join(dir, 'snapshots', '2-1.snap.1.tmp'), 'unfinished');
   await writeFile(join(dir, 'snapshots', '2-1.snap'), 'corrupt');
   await expectReadOnly(dir);
+});
+
+it('works without a temporary directory, and leaves no copy behind', async () => {
+  const dir = await dataDirectory();
+  const names = await readdir(dir);
+  vi.stubEnv('TMPDIR', join(dir, 'missing'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await readStorage(dir, 'n1', async ({ entries }) => entries.length)).toBe(3);
+  expect(await readdir(dir)).toEqual(names);
 });
 
 it('does not create a missing lock file or snapshot directory', async () => {

@@ -1,5 +1,5 @@
-import { access, constants, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { access, constants, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError } from '../../shared/files/file-error.ts';
 import { cloneOrCopy } from '../../shared/files/replace-files.ts';
@@ -7,6 +7,7 @@ import { createTemporaryDirectory } from '../../shared/files/temporary-directory
 import type { DurableState } from '../raft/persistence.ts';
 import { exists } from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
+import { unfinishedPrefix } from './first-start.ts';
 import { readMark } from './high-water-mark.ts';
 import { inUseError, openLogDatabase } from './log-database.ts';
 import { checkNodeFile, wrongNodeError } from './node-file.ts';
@@ -27,10 +28,19 @@ export async function readStorage<Result>(
   use: (durable: DurableState, snapshots: SnapshotSource) => Promise<Result>,
 ): Promise<Result> {
   const paths = pathsIn(dir);
-  const copy = await createTemporaryDirectory('mokv-log-');
+  const copies: string[] = [];
+  const copyTo = async (created: Promise<string>): Promise<string> => {
+    const copy = await created;
+    copies.push(copy);
+    await copyDatabase(paths.log, copy);
+    return copy;
+  };
   const read = async (): Promise<Result> => {
     await verifyTables(paths.log);
-    await copyDatabase(paths.log, copy);
+    // Without room in TMPDIR, a writable data directory will do. Startup removes the copy after a crash.
+    const copy = await copyTo(createTemporaryDirectory('mokv-log-')).catch((error: unknown) =>
+      copyTo(mkdtemp(join(dir, unfinishedPrefix))).catch(() => Promise.reject(error)),
+    );
     await using database = await openLogDatabase(paths.log, { createIfMissing: false, copy });
     const found = await readLog(database, paths.log);
     const { head } = found;
@@ -59,7 +69,7 @@ export async function readStorage<Result>(
   } catch (error) {
     throw diskError(dir, error);
   } finally {
-    await rm(copy, { recursive: true });
+    for (const copy of copies) await rm(copy, { recursive: true, force: true });
   }
 }
 
@@ -77,7 +87,7 @@ async function describeFiles(log: string): Promise<string> {
 async function copyDatabase(log: string, copy: string): Promise<void> {
   const lock = join(log, 'LOCK');
   const denial = await access(lock, constants.W_OK).catch(errnoCodeOf);
-  if (denial === undefined) await symlink(lock, join(copy, 'LOCK'));
+  if (denial === undefined) await symlink(resolve(lock), join(copy, 'LOCK'));
   else if (denial !== 'ENOENT' && (await isLocked(lock))) throw inUseError(log);
   for (const name of await readdir(log)) {
     if (/^(CURRENT|MANIFEST-\d+|\d+\.(log|ldb))$/.test(name))
