@@ -9,6 +9,7 @@ import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
 import { mokv } from './gen/messages.js';
 import {
   encodeSnapshotFile,
+  readSnapshot,
   readSnapshotData,
   readSnapshotFile,
   writeSnapshotFile,
@@ -48,6 +49,7 @@ describe('a snapshot file', () => {
       }),
       ...{
         origin,
+        clusterId: '',
         fileBytes,
         keyBytes: 3,
         valueBytes: 4,
@@ -63,6 +65,25 @@ describe('a snapshot file', () => {
     expect(Buffer.concat(read)).toEqual(data);
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect((await readFile(path)).subarray(0, 16).toString()).toBe('mokv snapshot 1\n');
+  });
+
+  it('is read from a stream, wherever its chunks end', async () => {
+    const path = join(dir, 'streamed');
+    await save(path, snapshotParts({ a: 'x'.repeat(70_000), b: '2' }));
+    const [whole, expected] = [await readFile(path), await readSnapshotFile(path)];
+    for (const size of [1, 31, 32, 33, 64]) {
+      const chunks = [whole.subarray(0, 5), whole.subarray(5, -100)];
+      for (let at = whole.length - 100; at < whole.length; at += size)
+        chunks.push(whole.subarray(at, at + size));
+      const keys: string[] = [];
+      const input = { name: 'pipe', chunks };
+      const contents = await readSnapshot(
+        input,
+        () => undefined,
+        ({ key }) => keys.push(`${key}`),
+      );
+      expect([contents, keys]).toEqual([expected, ['a', 'b']]);
+    }
   });
 
   it('is reported as corrupt when any byte is flipped', async () => {

@@ -4,6 +4,7 @@ import { type FileHandle, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
+import type { Input } from '../shared/files/input.ts';
 import { cancelWrites, replaceFiles } from '../shared/files/replace-files.ts';
 import { rejectEtcdDatabase } from '../shared/formats/text.ts';
 import {
@@ -37,6 +38,8 @@ const limits = {
 /** Summary of a snapshot file that has been fully read and verified. */
 export interface SnapshotContents {
   readonly origin: SnapshotOrigin;
+  /** Empty if the cluster had no ID, or if the release did not record it. */
+  readonly clusterId: string;
   readonly fileBytes: number;
   readonly keyBytes: number;
   readonly valueBytes: number;
@@ -137,57 +140,90 @@ async function* toBlocks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buff
   yield block.subarray(0, used);
 }
 
-/**
- * Reads a whole snapshot file and verifies its digest, records and key count.
- * @throws CORRUPT if the file is corrupt, or INVALID_ARGUMENT if it is not a snapshot.
- */
-export async function readSnapshotFile(
+/** Like `readSnapshot`, for a path. */
+export function readSnapshotFile(
   path: string,
   progress: (bytes: number) => void = () => undefined,
 ): Promise<SnapshotContents> {
-  const { headBytes, origin, fileBytes } = await readHead(path);
-  const fileHash = createHash('sha256').update(await buffer(readRange(path, 0, headBytes)));
+  const chunks = readRange(path, 0, Number.POSITIVE_INFINITY);
+  return readSnapshot({ name: path, chunks }, progress);
+}
+
+/**
+ * Reads a whole snapshot in one pass and verifies its digest, records and key count. The records that `onKey` receives
+ * share memory with the input, and are unverified until this function resolves.
+ * @throws CORRUPT if the file is corrupt, or INVALID_ARGUMENT if it is not a snapshot.
+ */
+export async function readSnapshot(
+  { name, chunks }: Input,
+  progress: (bytes: number) => void,
+  onKey?: KeyListener,
+): Promise<SnapshotContents> {
+  const fileHash = createHash('sha256');
   const dataHash = createHash('sha256');
-  const records = new RecordCounter(path);
-  for await (const chunk of readData(path, headBytes, fileBytes)) {
-    progress(chunk.length);
-    fileHash.update(chunk);
-    dataHash.update(chunk);
-    records.push(chunk);
+  const records = new RecordCounter(name, onKey);
+  const accept = (data: Buffer): void => {
+    progress(data.length);
+    fileHash.update(data);
+    dataHash.update(data);
+    records.push(data);
+  };
+  let head: Head | undefined;
+  let fileBytes = 0;
+  // The last bytes read, which are the digest if nothing follows.
+  let tail: Buffer = Buffer.alloc(0);
+  for await (let block of withWholeHead(chunks)) {
+    fileBytes += block.length;
+    if (head === undefined) {
+      head = parseHead(block, name);
+      fileHash.update(block.subarray(0, head.headBytes));
+      block = block.subarray(head.headBytes);
+    }
+    if (block.length < limits.digestBytes) block = Buffer.concat([tail, block]);
+    else accept(tail);
+    accept(block.subarray(0, -limits.digestBytes));
+    tail = block.subarray(-limits.digestBytes);
   }
-  const digest = await buffer(readRange(path, fileBytes - limits.digestBytes, fileBytes));
-  if (!fileHash.digest().equals(digest)) throw corruptFileError(path, 'SHA-256 checksum mismatch');
+  if (head === undefined || fileBytes <= head.headBytes + limits.digestBytes)
+    throw corruptFileError(name, 'unexpected end of data');
+  if (!fileHash.digest().equals(tail)) throw corruptFileError(name, 'SHA-256 checksum mismatch');
+  const { origin } = head;
   return { origin, fileBytes, ...records.finish(origin.keys), digest: dataHash.digest() };
+}
+
+/** Joins the first chunks, so that the first block has both header lines. It is empty for an empty input. */
+async function* withWholeHead(chunks: Input['chunks']): AsyncGenerator<Buffer> {
+  let head: Buffer | undefined = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : bufferOf(chunk);
+    head &&= Buffer.concat([head, bytes]);
+    if (head !== undefined && head.length < limits.headBytesMax) continue;
+    yield head ?? bytes;
+    head = undefined;
+  }
+  if (head !== undefined) yield head;
 }
 
 /** Yields the data section of a file that `readSnapshotFile` has already verified. */
 export async function* readSnapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
-  const { headBytes, fileBytes } = await readHead(path);
-  yield* readData(path, headBytes, fileBytes);
-}
-
-async function* readData(
-  path: string,
-  headBytes: number,
-  fileBytes: number,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  const end = fileBytes - limits.digestBytes;
+  const { headBytes } = parseHead(await buffer(readRange(path, 0, limits.headBytesMax)), path);
+  const end = (await stat(path)).size - limits.digestBytes;
   if (end <= headBytes) throw corruptFileError(path, 'unexpected end of data');
   yield* readRange(path, headBytes, end);
 }
 
-async function readHead(path: string): Promise<{
+interface Head {
   readonly headBytes: number;
   readonly origin: SnapshotOrigin;
-  readonly fileBytes: number;
-}> {
-  const head = await buffer(readRange(path, 0, limits.headBytesMax));
-  checkMagic(head, path);
+}
+
+function parseHead(start: Buffer, name: string): Head {
+  const head = start.subarray(0, limits.headBytesMax);
+  checkMagic(head, name);
   const lineEnd = head.indexOf('\n', magic.length);
-  if (lineEnd === -1) throw corruptFileError(path, 'unterminated summary line');
-  const origin = parseOrigin(path, head.toString('utf8', magic.length, lineEnd));
-  const { size } = await stat(path);
-  return { headBytes: lineEnd + 1, origin, fileBytes: size };
+  if (lineEnd === -1) throw corruptFileError(name, 'unterminated summary line');
+  const origin = parseOrigin(name, head.toString('utf8', magic.length, lineEnd));
+  return { headBytes: lineEnd + 1, origin };
 }
 
 /** Throws INVALID_ARGUMENT unless `head` starts with the snapshot magic. */
@@ -213,13 +249,17 @@ async function* readRange(path: string, start: number, end: number): AsyncGenera
   }
 }
 
+type KeyListener = (record: mokv.v1.SnapshotRecord) => void;
+
 /** Counts and validates snapshot records. */
 class RecordCounter {
   readonly #path: string;
+  readonly #onKey: KeyListener | undefined;
   readonly #splitter = new RecordSplitter((bytes, start, end) =>
     this.#countRecord(bytes.subarray(start, end)),
   );
   #declaredKeys: number | undefined;
+  #clusterId = '';
   #keys = 0;
   #keyBytes = 0;
   #valueBytes = 0;
@@ -228,8 +268,9 @@ class RecordCounter {
   readonly #size = emptyBackupSize();
   #subjects: readonly mokv.v1.IStoredSubject[] = [];
 
-  constructor(path: string) {
+  constructor(path: string, onKey: KeyListener | undefined) {
     this.#path = path;
+    this.#onKey = onKey;
   }
 
   push(chunk: Uint8Array): void {
@@ -250,6 +291,7 @@ class RecordCounter {
       );
     }
     return {
+      clusterId: this.#clusterId,
       keyBytes: this.#keyBytes,
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
@@ -265,6 +307,7 @@ class RecordCounter {
     if (this.#declaredKeys === undefined) {
       if (!record.header) throw corruptFileError(this.#path, 'missing header record');
       this.#declaredKeys = record.header.keys ?? 0;
+      this.#clusterId = record.header.clusterId ?? '';
       this.#subjects = record.header.subjects?.subjects ?? [];
       return;
     }
@@ -272,7 +315,9 @@ class RecordCounter {
     else this.#countKey(record);
   }
 
-  #countKey({ key, value, stamp, expiresAtMs }: mokv.v1.SnapshotRecord): void {
+  #countKey(record: mokv.v1.SnapshotRecord): void {
+    const { key, value, stamp, expiresAtMs } = record;
+    this.#onKey?.(record);
     this.#keys += 1;
     this.#keyBytes += key.length;
     this.#valueBytes += value.length;
