@@ -52,6 +52,8 @@ backup:
   enabled: false
   every: 24h
   keep: 7
+  # Also keep the first backup of each of this many days (UTC).
+  keepDaily: 0
   # A volume writable by all pods, for example {persistentVolumeClaim: {claimName: backups}}.
   # If unset, each backup is stored on the data volume of the pod that created it.
   volume: {}

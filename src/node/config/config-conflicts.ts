@@ -119,7 +119,7 @@ function rejectUnusableCiphers(values: ConfigValues, sources: ConfigSources): vo
 
 /** Rejects backup settings without backup-dir, since the user expects backups that would never run. */
 function rejectBackupKeys(sources: ConfigSources): void {
-  const keys = ['backup-every', 'backup-keep', 'backup-command'] as const;
+  const keys = ['backup-every', 'backup-keep', 'backup-keep-daily', 'backup-command'] as const;
   const given = keys.find((key) => sources[key].type !== 'default');
   if (given === undefined) return;
   const source = sources[given];

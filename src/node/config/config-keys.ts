@@ -341,6 +341,12 @@ export const configKeys = {
     default: '7',
     help: 'number of backups to keep in backup-dir; older ones are removed',
   },
+  'backup-keep-daily': {
+    topic: 'backups',
+    rule: countRule(0, 100_000),
+    default: '0',
+    help: 'also keep the first backup of each of this many days (UTC)',
+  },
   'backup-command': {
     topic: 'backups',
     rule: commandRule,

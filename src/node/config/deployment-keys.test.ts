@@ -36,16 +36,27 @@ describe('backup-dir', () => {
   it('reads the backup keys', async () => {
     const backupOf = async (flags = {}) =>
       (await loadFlags({ 'backup-dir': 'b', ...flags })).config.backup;
-    expect(await backupOf()).toEqual({ directory: '/work/b', everyMs: 86_400_000, keep: 7 });
+    expect(await backupOf()).toEqual({
+      directory: '/work/b',
+      everyMs: 86_400_000,
+      keep: 7,
+      keepDaily: 0,
+    });
     expect(
-      await backupOf({ 'backup-every': '1s', 'backup-keep': '2', 'backup-command': 'cp "$1" ~' }),
-    ).toEqual({ directory: '/work/b', everyMs: 1000, keep: 2, command: 'cp "$1" ~' });
+      await backupOf({
+        'backup-every': '1s',
+        'backup-keep': '2',
+        'backup-keep-daily': '3',
+        'backup-command': 'cp "$1" ~',
+      }),
+    ).toEqual({ directory: '/work/b', everyMs: 1000, keep: 2, keepDaily: 3, command: 'cp "$1" ~' });
     await expect(backupOf({ 'backup-every': '0s' })).rejects.toThrow('from 1s to 24d, got "0s"');
   });
 
   it.each([
     ['backup-every', '1h'],
     ['backup-keep', '3'],
+    ['backup-keep-daily', '3'],
     ['backup-command', 'true'],
   ])('rejects %s without backup-dir', async (key, text) => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({

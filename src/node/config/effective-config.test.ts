@@ -58,6 +58,7 @@ it('shows every key with its value and its source', async () => {
     'backup-dir                -                        default',
     'backup-every              24h                      default',
     'backup-keep               7                        default',
+    'backup-keep-daily         0                        default',
     'backup-command            -                        default',
     'reflection                false                    default',
     'memory-max                1073741824               flag --memory-max',

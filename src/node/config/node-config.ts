@@ -34,6 +34,7 @@ export interface BackupSettings {
   readonly directory: string;
   readonly everyMs: number;
   readonly keep: number;
+  readonly keepDaily: number;
   /** Optional shell command to run after each backup. */
   readonly command: string | undefined;
 }
@@ -205,6 +206,7 @@ function backupOf(values: ConfigValues): BackupSettings {
     directory: values['backup-dir'],
     everyMs: parseDurationOrZero(values['backup-every']),
     keep: values['backup-keep'],
+    keepDaily: values['backup-keep-daily'],
     command: values['backup-command'] || undefined,
   };
 }

@@ -64,8 +64,25 @@ it('rotates by log index, keeps the new file, and ignores unrelated files', asyn
     'mokv-c1-20260102T000000Z-100-n1.snap',
     'mokv-c1-20990101T000000Z-99-n1.snap',
   ]);
-  await directory.rotate(join(dir, 'mokv-c1-19700101T000000Z-100-n2.snap'), 3);
+  await directory.rotate(join(dir, 'mokv-c1-19700101T000000Z-100-n2.snap'), 3, 0);
   expect((await readdir(dir)).sort()).toEqual(kept);
+});
+
+it.each([
+  [0, [9]],
+  [1, [7, 9]],
+  [2, [4, 7, 9]],
+  [3, [2, 4, 7, 9]],
+  [9, [1, 2, 4, 7, 9]],
+])('also keeps the first backup of the last %i days that have any', async (days, indexes) => {
+  // The first file has a wrong date, and there were no backups from January 3 to 8.
+  const times = ['20990101T000000', '20260101T120000', '20260101T235959', '20260102T000000'];
+  times.push('20260102T000500', '20260102T230000');
+  times.push('20260109T000000', '20260109T000500', '20260109T001000');
+  const nameOf = (index: number): string => `mokv-c1-${times[index - 1]}Z-${index}-n1.snap`;
+  await create(times.map((_, at) => nameOf(at + 1)));
+  await directory.rotate(join(dir, nameOf(9)), 1, days);
+  expect((await readdir(dir)).sort()).toEqual(indexes.map(nameOf).sort());
 });
 
 it('removes the partial files of the named nodes of its own cluster', async () => {

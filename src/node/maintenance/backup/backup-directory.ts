@@ -11,7 +11,7 @@ import { onSpareThread } from '../../runtime/spare-threads.ts';
 import type { DiskReserve } from '../../storage/disk-reserve.ts';
 
 /** Matches backup file names: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
-const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
+const namePattern = /^mokv-([0-9a-z]+)-(\d{8})T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
 
 export interface BackupOrigin {
   readonly node: string;
@@ -23,6 +23,8 @@ export interface BackupOrigin {
 
 interface BackupFile {
   readonly name: string;
+  /** The UTC date, as YYYYMMDD. */
+  readonly day: string;
   readonly index: number;
   readonly node: string;
   readonly isPartial: boolean;
@@ -65,12 +67,18 @@ export class BackupDirectory {
     return { file, bytes: await onSpareThread(write) };
   }
 
-  /** Keeps the `keep` newest backups, always including `file`. Sorts by log index because timestamps may be wrong. */
-  async rotate(file: string, keep: number): Promise<void> {
-    const others = (await this.#list())
-      .filter(({ name, isPartial }) => !isPartial && join(this.#path, name) !== file)
+  /**
+   * Keeps the `keep` newest backups, always including `file`, and the first one of the last `keepDaily` days that have
+   * any. Sorts by log index and never reads the clock, because timestamps may be wrong.
+   */
+  async rotate(file: string, keep: number, keepDaily: number): Promise<void> {
+    const newestFirst = (await this.#list())
+      .filter(({ isPartial }) => !isPartial)
       .sort((a, b) => b.index - a.index || (a.name < b.name ? 1 : -1));
-    await this.#remove(others.slice(keep - 1));
+    const days = [...Map.groupBy(newestFirst, ({ day }) => day).values()];
+    const daily = new Set(days.slice(0, keepDaily).map((ofDay) => ofDay.at(-1)));
+    const others = newestFirst.filter(({ name }) => join(this.#path, name) !== file);
+    await this.#remove(others.slice(keep - 1).filter((one) => !daily.has(one)));
   }
 
   /** Removes partial backups that the matching nodes left behind in a crash. */
@@ -91,9 +99,9 @@ export class BackupDirectory {
       rethrowFileError('read', this.#path),
     );
     return names.flatMap((name) => {
-      const [, series, index, node = '', part] = namePattern.exec(name) ?? [];
+      const [, series, day = '', index, node = '', part] = namePattern.exec(name) ?? [];
       if (series !== this.#series) return [];
-      return [{ name, index: Number(index), node, isPartial: part !== undefined }];
+      return [{ name, day, index: Number(index), node, isPartial: part !== undefined }];
     });
   }
 

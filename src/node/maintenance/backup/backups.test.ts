@@ -75,7 +75,7 @@ async function createPlace({ onTestFinished }: TestContext) {
       log: new CapturedLog(),
       record: undefined,
       reserve: new DiskReserve(),
-      settings: { directory, everyMs: 1000, keep: 1, command },
+      settings: { directory, everyMs: 1000, keep: 1, keepDaily: 0, command },
       readiness: { hasCaughtUp: true },
     });
     backups.start({ members: () => [], setTag: () => undefined });

@@ -210,7 +210,7 @@ export class Backups {
       await this.#runCommand(saved);
       this.#isSaving = false;
       if (this.#isClosed) return;
-      await directory.rotate(saved.file, settings.keep);
+      await directory.rotate(saved.file, settings.keep, settings.keepDaily);
       await directory.removePartial(
         (name) =>
           name === node.id || !this.#others.some((one) => one.node === name && one.isSaving),

@@ -38,6 +38,7 @@ const letters = {
   'backup-dir': 'd',
   'backup-every': 'e',
   'backup-keep': 'k',
+  'backup-keep-daily': 'y',
   'backup-command': 'c',
 } as const;
 
