@@ -4,6 +4,7 @@ import { LinkedAbortController, onAbort } from '../shared/async/abort.ts';
 import { within } from '../shared/async/within.ts';
 import type { LineAdvice } from '../terminal/command-shell.ts';
 import { plain } from '../terminal/styled-text.ts';
+import { shownContext } from '../terminal/target-line.ts';
 import { adviseLine } from './editor/advise.ts';
 import { completeLine } from './editor/complete.ts';
 import type { History } from './editor/history.ts';
@@ -14,7 +15,6 @@ import { runInteractiveLine } from './interpreter/interpreter.ts';
 import { fitsWindow, runPager } from './output/pager.ts';
 import type { TerminalOutput } from './output/terminal-output.ts';
 import type { Session } from './session/session.ts';
-import { shownContext } from './session/shell-environment.ts';
 
 const limits = {
   /** How long the first prompt waits for the node name. If the name arrives later, the prompt is updated. */

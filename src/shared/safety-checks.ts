@@ -63,6 +63,8 @@ export interface Risk {
   readonly message: string;
   /** Names the flag or spelling that states the intent. */
   readonly hint: string;
+  /** What the call changes, if that is not the selected cluster. */
+  readonly target?: string;
 }
 
 export function describeRisk({ check, message }: Risk): string {

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
+  afterTarget,
   type CommandResult,
   type CommandRun,
   runCommand,
@@ -33,7 +34,9 @@ describe('leave', () => {
     expect(await mokv('leave', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'n1 left\n',
-      stderr: 'removing n1 leaves 2 voters, which can lose 0. Remove and stop n1? [y/N] ',
+      stderr: afterTarget(
+        'removing n1 leaves 2 voters, which can lose 0. Remove and stop n1? [y/N] ',
+      ),
     });
     expect(server.changes.map(([method]) => method)).toEqual(['removeMember', 'leave']);
   });

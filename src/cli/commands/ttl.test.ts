@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { afterTarget } from '../../../test/support/cli/command-run.ts';
 
 const cluster = commandsForEachTest();
 
@@ -25,7 +26,7 @@ it('changes the keys under a prefix after confirmation', async () => {
   expect(await cluster.run('ttl --prefix a/ --set 90s', { typed: 'y\n' })).toEqual({
     exit: 0,
     stdout: 'OK 2 keys changed, rev 4\n',
-    stderr: 'Set 2 keys under "a/" ("a/1", "a/2") to expire in 1m30s? [y/N] ',
+    stderr: afterTarget('Set 2 keys under "a/" ("a/1", "a/2") to expire in 1m30s? [y/N] '),
   });
   const expiring = [...cluster.store.items].filter(([, item]) => item.expiresAtMs !== 0);
   expect(expiring.map(([key]) => key)).toEqual(['a/1', 'a/2']);

@@ -42,13 +42,18 @@ describe('a call that may have been meant', () => {
   it('is confirmed by `edit`, which needs a person anyway', async () => {
     await node.kv.set('a/b', '1');
     const { exit, stderr } = await node.run('edit a/', terminal('n\n'));
-    expect([exit, stderr]).toEqual([9, expect.stringContaining('Continue? [y/N] ')]);
+    expect([exit, stderr]).toEqual([
+      9,
+      expect.stringContaining(`, cluster ${node.kv.clusterId}\nContinue? [y/N] `),
+    ]);
   });
 
   it.each(['', ' -q'])("is reported before the command's own question%s", async (flag) => {
     const { exit, stderr } = await node.run(`retention purge a/${flag}`, terminal('n\n'));
     expect(exit).toBe(9);
-    expect(stderr).toMatch(/\[folder-as-key\]\nhint: .*\nErase [^?]*\? \[y\/N\] [^?]*$/);
+    expect(stderr).toMatch(
+      /\[folder-as-key\]\nhint: .*\nTarget: .*\nErase [^?]*\? \[y\/N\] [^?]*$/,
+    );
   });
 
   it.each([

@@ -1,4 +1,5 @@
 import { describeRisk, type Risk, refusal, safetyChecks } from '../../shared/safety-checks.ts';
+import { targetLine } from '../../terminal/target-line.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
 import type { CommandContext, LocalRun } from './command-context.ts';
 import { isStrict } from './environment.ts';
@@ -15,7 +16,9 @@ export async function checkSafety(
   ...risks: readonly (Risk | undefined)[]
 ): Promise<void> {
   warnOrRefuse(run, ...risks);
-  if (risks.some(Boolean) && isInteractive(run) && canAsk(run)) await confirm(run, 'Continue?');
+  const risk = risks.find(Boolean);
+  if (risk && isInteractive(run) && canAsk(run))
+    await confirm(run, 'Continue?', risk.target && targetLine(risk.target));
 }
 
 /** Like `checkSafety`, for a command that asks its own question next, or runs unattended. */

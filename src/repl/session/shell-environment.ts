@@ -63,18 +63,6 @@ export function withDevSettings(
   return { ...environment, ...Object.fromEntries(devSettings) };
 }
 
-/**
- * Returns the context name to display. A non-production context is hidden if a flag or environment variable overrides
- * its endpoints, since they may then point to another cluster.
- */
-export function shownContext({
-  context,
-  endpoints,
-  production,
-}: ResolvedConnection): string | undefined {
-  return production || !/^(flag|env)/.test(endpoints.source) ? context.value : undefined;
-}
-
 /** Returns the flags that are set. With `replacesAll`, includes unset flags so that they clear inherited values. */
 function pickOverrides<Flags extends object>(flags: Flags, replacesAll: boolean): Partial<Flags> {
   return replacesAll

@@ -64,6 +64,7 @@ export function Dashboard({
             dialog={ui.dialog}
             size={ui.size}
             setup={setup}
+            clusterId={state.newest.clusterId}
             hasDraft={ui.prompt !== undefined}
           />
         </ThemeContext>

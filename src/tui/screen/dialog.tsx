@@ -1,6 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
+import { targetLine } from '../../terminal/target-line.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
 import type { Confirmation, Dialog as OpenDialog, Setup } from '../state/state.ts';
@@ -9,18 +10,19 @@ import { Row, Rows } from './row.tsx';
 import { useGlyphs, useStyle } from './theme.ts';
 
 /** A confirmation needs `fixedRows` besides its preview, and `nameRows` more in production. */
-const limits = { widthMax: 76, linesPerSentence: 2, fixedRows: 9, nameRows: 3 } as const;
+const limits = { widthMax: 76, linesPerSentence: 2, fixedRows: 11, nameRows: 3 } as const;
 
 interface DialogProps {
   readonly dialog: OpenDialog | undefined;
   readonly size: { readonly columns: number; readonly rows: number };
   readonly setup: Setup;
+  readonly clusterId: string;
   /** Whether there is unsaved input to return to if the dialog is canceled. */
   readonly hasDraft: boolean;
 }
 
 /** The open menu or confirmation dialog, centered over the screen. */
-export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNode {
+export function Dialog({ dialog, size, setup, clusterId, hasDraft }: DialogProps): ReactNode {
   const { focusBorder } = useGlyphs();
   const { color } = useStyle()('focus');
   if (dialog === undefined || dialog.type === 'help') return undefined;
@@ -48,6 +50,7 @@ export function Dialog({ dialog, size, setup, hasDraft }: DialogProps): ReactNod
           <ConfirmDialog
             {...dialog}
             setup={setup}
+            clusterId={clusterId}
             hasDraft={hasDraft}
             width={width}
             rows={size.rows}
@@ -81,10 +84,12 @@ function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
 }
 
 function ConfirmDialog(
-  props: Confirmation & Pick<DialogProps, 'setup' | 'hasDraft'> & Record<'width' | 'rows', number>,
+  props: Confirmation &
+    Pick<DialogProps, 'setup' | 'clusterId' | 'hasDraft'> &
+    Record<'width' | 'rows', number>,
 ): ReactNode {
   const { change, preview, typed, choice, width, hasDraft } = props;
-  const { charset, isProduction, clusterName } = props.setup;
+  const { charset, isProduction, clusterName, place = clusterName } = props.setup;
   const styleOf = useStyle();
   const sentence = (text: string, tone: Tone): ReactNode => (
     <Text key={text} {...styleOf(tone)}>
@@ -97,6 +102,7 @@ function ConfirmDialog(
     <>
       {sentence(`${change.title}?`, 'strong')}
       {sentence(`> ${change.command}`, 'strong')}
+      {sentence(targetLine(place, props.clusterId), 'normal')}
       {change.previewCommand !== undefined &&
         preview === undefined &&
         sentence('checking the impact', 'dim')}

@@ -36,6 +36,8 @@ export interface DashboardState extends Resources {
 export interface Setup {
   /** The context name. If empty, the header shows the cluster ID. */
   readonly clusterName: string;
+  /** The context or addresses that a confirmation shows. Defaults to `clusterName`. */
+  readonly place?: string;
   /** In production, the user must type the cluster name to confirm a change. */
   readonly isProduction: boolean;
   readonly charset: Charset;

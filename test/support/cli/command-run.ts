@@ -45,6 +45,12 @@ export async function runCommand(
   return { exit, stdout: stdout.text, stderr: stderr.text };
 }
 
+/** Matches the stderr of a command that names a local server as its target and then prints `text`. */
+export function afterTarget(text: string): unknown {
+  const literal = text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  return expect.stringMatching(`^Target: 127\\.0\\.0\\.1:\\d+\n${literal}$`);
+}
+
 /** Creates a command context that captures output. */
 export function commandContext(argv: readonly string[] = [], options: CommandRun = {}) {
   return {

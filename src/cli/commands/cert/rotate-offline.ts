@@ -94,6 +94,7 @@ export async function checkSeparateRotation(run: RotateRun, directory: string): 
   if (!trusted.some(({ fingerprint256 }) => fingerprint256 === status.signerFingerprint)) return;
   await checkSafety(run, {
     check: 'separate-rotation',
+    target: `directory ${directory}`,
     message: `${status.nodeId} manages this CA itself, so this starts a separate rotation in ${directory} that the cluster will not follow`,
     hint: "to rotate the cluster's CA, run the command on a member; to change only this directory, pass --offline ('mokv cert rotate-ca cancel' undoes it)",
   });

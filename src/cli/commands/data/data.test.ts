@@ -66,6 +66,7 @@ it('explains the consequences, then recovers after confirmation', async () => {
   const no = await data(['recover'], { typed: 'n\n' });
   expect(no.exit).toBe(9);
   expect(no.stderr).toContain('n1 has 307 keys at revision 315, up to entry 18 of term 2.');
+  expect(no.stderr).toContain(`Target: directory ${dir}\nCreate a new cluster`);
   expect(await readdir(dir)).not.toContain('aside-unnamed-2-18');
   const yes = await data(['recover'], { typed: 'y\n' });
   expect(yes.stdout).toMatch(

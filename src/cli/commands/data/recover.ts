@@ -10,6 +10,7 @@ import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
+import { targetLine } from '../../../terminal/target-line.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
 import { printNote, printResult, printWarning, writeLines } from '../../framework/output/output.ts';
@@ -62,7 +63,8 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   const keys = plan.state.items.size;
   if (!run.options.quiet) await writeLines(run.stderr, describeConsequences(data, keys));
   await warnIfRaised(run, data.state.cluster?.version, plan.cluster.version);
-  await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`);
+  const target = targetLine(`directory ${data.dataDir}`, data.cluster?.id);
+  await confirm(run, `Create a new cluster with ${data.nodeId} as its only member?`, target);
   const aside = await recover(data, plan);
   const { nodeId } = data;
   const { revision } = plan.state;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { afterTarget } from '../../../../test/support/cli/command-run.ts';
 
 const cluster = commandsForEachTest();
 
@@ -66,7 +67,7 @@ describe('delete of a range', () => {
     expect(await cluster.run('delete --prefix x/', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'OK 4 keys deleted, rev 6\n',
-      stderr: latin1('Delete 4 keys under "x/" ("x/1", "x/2", "x/3", …)? [y/N] '),
+      stderr: afterTarget(latin1('Delete 4 keys under "x/" ("x/1", "x/2", "x/3", …)? [y/N] ')),
     });
     expect([...cluster.store.items.keys()]).toEqual(['y']);
   });
@@ -87,7 +88,7 @@ describe('delete of a range', () => {
     const stderr = '';
     expect(await cluster.run('delete --prefix x/', { typed: 'y\n' })).toMatchObject({
       exit: 0,
-      stderr: 'Delete 1 key under "x/" ("x/1")? [y/N] ',
+      stderr: afterTarget('Delete 1 key under "x/" ("x/1")? [y/N] '),
     });
     expect(await cluster.run('delete --prefix none', { typed: '' })).toMatchObject({
       exit: 0,

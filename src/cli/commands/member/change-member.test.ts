@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { afterTarget } from '../../../../test/support/cli/command-run.ts';
 import { fourServersForEachTest } from '../../../../test/support/cli/four-servers.ts';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 
@@ -90,7 +91,7 @@ describe('member remove', () => {
     expect(await mokv('member remove n3', { typed: 'y\n' })).toEqual({
       exit: 0,
       stdout: 'OK\n',
-      stderr: `${consequence}. Remove 1 member? [y/N] `,
+      stderr: afterTarget(`${consequence}. Remove 1 member? [y/N] `),
     });
     expect(cluster.server.changes.at(-1)).toMatchObject(['removeMember', { id: 'n3' }]);
   });
@@ -99,15 +100,22 @@ describe('member remove', () => {
     const { exit, stderr } = await mokv('member remove n3', { typed });
     expect({ exit, stderr }).toEqual({
       exit: 9,
-      stderr: `${consequence}. Remove 1 member? [y/N] mokv: nothing was changed\n`,
+      stderr: afterTarget(`${consequence}. Remove 1 member? [y/N] mokv: nothing was changed\n`),
     });
     expect(cluster.server.calls).not.toContain('removeMember');
   });
 
   it('does nothing if interrupted at the prompt', async () => {
     const interruption = new AbortController();
-    const running = mokv('member remove n3', { typed: '', signal: interruption.signal });
-    await expect.poll(() => cluster.server.calls).toEqual(['status', 'okToStop']);
+    let shown = { text: '' };
+    const running = mokv('member remove n3', {
+      typed: '',
+      signal: interruption.signal,
+      started: ({ stderr }) => {
+        shown = stderr;
+      },
+    });
+    await expect.poll(() => shown.text).toContain('[y/N]');
     interruption.abort('SIGINT');
     expect(await running).toMatchObject({ exit: 130, stdout: '' });
     expect(cluster.server.calls).not.toContain('removeMember');
@@ -166,7 +174,7 @@ describe('member replace', () => {
     const { exit, stderr } = await mokv('member replace n3 n5', { typed: 'n\n' });
     expect({ exit, stderr }).toEqual({
       exit: 9,
-      stderr: 'Add n5 at h:5, then remove n3? [y/N] mokv: nothing was changed\n',
+      stderr: afterTarget('Add n5 at h:5, then remove n3? [y/N] mokv: nothing was changed\n'),
     });
     expect(await mokv('member replace n3 n6 -y')).toMatchObject({ exit: 3 });
     expect(await mokv('member replace n3 n3 -y')).toMatchObject({ exit: 2 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import {
+  afterTarget,
   type CommandResult,
   type CommandRun,
   runCommand,
@@ -130,13 +131,13 @@ it('restores after confirming the number of keys to replace', async () => {
   expect(declined).toEqual({
     exit: 9,
     stdout: '',
-    stderr: `${question}mokv: nothing was changed\n`,
+    stderr: afterTarget(`${question}mokv: nothing was changed\n`),
   });
   expect(server.calls).not.toContain('restoreSnapshot');
   expect(await mokv(`snapshot restore ${file}`, { typed: 'y\n' })).toEqual({
     exit: 0,
     stdout: 'OK rev 41: 2 keys in place of 5\n',
-    stderr: question,
+    stderr: afterTarget(question),
   });
   expect(server.changes).toMatchObject([['restoreSnapshot', { dryRun: false }]]);
 });

@@ -1,12 +1,13 @@
 import { InvalidArgumentError } from 'commander';
 import { unreachableHint } from '../../../client/connection/connection-failure.ts';
 import { devSource, resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { shellEnvironment, shownContext } from '../../../repl/session/shell-environment.ts';
+import { shellEnvironment } from '../../../repl/session/shell-environment.ts';
 import { LinkedAbortController, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readClocks } from '../../../shared/time/steady-time.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { plain } from '../../../terminal/styled-text.ts';
+import { describeConnection, shownContext } from '../../../terminal/target-line.ts';
 import { LiveSource } from '../../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../../tui/state/selectors.ts';
 import { initialState, views } from '../../../tui/state/state.ts';
@@ -137,6 +138,7 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
     initialState({
       setup: {
         clusterName: shownContext(connection) ?? fallbackName,
+        place: describeConnection(connection),
         isProduction: connection.production,
         charset: options.ascii ? 'ascii' : detectCharset(environment),
         host: run.dashboardHost?.type,

@@ -19,7 +19,8 @@ beforeAll(async () => {
 afterAll(() => rm(home, { recursive: true }));
 
 describe('on a production cluster', () => {
-  const prompt = 'Delete 2 keys?\nThis is a production cluster. Type prod to continue: ';
+  const prompt =
+    'Target: context prod\nDelete 2 keys?\nThis is a production cluster. Type prod to continue: ';
 
   it('accepts the context name', async () => {
     expect(await ask({ typed: 'prod\n' }, { context: 'prod' })).toEqual(['yes', prompt]);
@@ -33,7 +34,7 @@ describe('on a production cluster', () => {
     const [answer, shown] = await ask({ typed: 'prod\n' }, { context: 'prod', color: 'always' });
     expect(answer).toBe('yes');
     expect(shown).toBe(
-      'Delete 2 keys?\n\x1b[31mThis is a production cluster. Type prod to continue: \x1b[39m',
+      'Target: context prod\nDelete 2 keys?\n\x1b[31mThis is a production cluster. Type prod to continue: \x1b[39m',
     );
   });
 
@@ -49,12 +50,24 @@ describe('elsewhere', () => {
     ['no\n', 'DECLINED'],
     ['dev\n', 'DECLINED'],
   ])('%j is %s', async (typed, answer) => {
-    expect(await ask({ typed }, { context: 'dev' })).toEqual([answer, 'Delete 2 keys? [y/N] ']);
+    expect(await ask({ typed }, { context: 'dev' })).toEqual([
+      answer,
+      'Target: context dev\nDelete 2 keys? [y/N] ',
+    ]);
   });
 
   it('treats EOF as no', async () => {
     expect((await ask({ stdin: '' }, {}))[0]).toBe('DECLINED');
   });
+});
+
+// The home has no certificates, so the cluster's ID cannot be looked up.
+it.each([
+  [{ endpoints: 'a:1,b:2' }, 'a:1,b:2'],
+  [{ context: 'dev', endpoints: 'a:1' }, 'a:1'],
+  [{ context: 'prod', endpoints: 'a:1' }, 'context prod at a:1'],
+])('names the target of %j as %s', async (options, target) => {
+  expect((await ask({ stdin: '' }, options))[1]).toContain(`Target: ${target}\nDelete`);
 });
 
 it.each([

@@ -1,14 +1,23 @@
 import { createInterface } from 'node:readline';
 import {
   type AddressOptions,
+  type ResolvedConnection,
   resolveConnection,
 } from '../../../client/contexts/resolve-connection.ts';
 import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { escapeBytes } from '../../../terminal/escape-control.ts';
-import type { CommandContext, LocalRun } from '../command-context.ts';
+import { orFailure } from '../../../shared/failures.ts';
+import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
+import { describeConnection, targetLine } from '../../../terminal/target-line.ts';
+import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
 import { colorLevel, loadChalk } from '../output/color.ts';
+import { withClient } from './connection-options.ts';
 import { flag, type OptionsOf } from './flags.ts';
+
+const limits = {
+  /** How long a question waits for the cluster's ID. */
+  lookupMs: 2000,
+} as const;
 
 export const confirmFlags = [
   flag('-y, --yes', 'skip the confirmation prompt'),
@@ -33,21 +42,42 @@ export function requireConfirmable(
 
 /**
  * Prompts for confirmation on stderr unless `-y` is set. The user must type y or yes or, for a production cluster, the
- * context name. Any other input, or EOF, rejects with DECLINED.
+ * context name. Any other input, or EOF, rejects with DECLINED. The question names its target, which is the selected
+ * cluster unless an offline command passes its own `targetLine`.
  */
 export async function confirm(
   run: LocalRun<Partial<ConfirmOptions> & AddressOptions>,
   question: string,
+  target?: string,
 ): Promise<void> {
   if (run.options.yes) return;
-  const { production, context } = await resolveConnection(run.environment, run.options);
-  const name = production ? context.value : undefined;
-  const shown = escapeBytes(Buffer.from(question));
+  const connection = await resolveConnection(run.environment, run.options);
+  const name = connection.production ? connection.context.value : undefined;
+  const line = target ?? (await describeCluster(run, connection));
+  const shown = (line ? `${escapeLine(line)}\n` : '') + escapeBytes(Buffer.from(question));
   const isYes =
     name === undefined
       ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
       : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
+}
+
+/** Returns undefined for a command without a cluster. A failed lookup only leaves out the ID. */
+async function describeCluster(
+  run: LocalRun<AddressOptions>,
+  connection: ResolvedConnection,
+): Promise<string | undefined> {
+  if (run.parsed?.declaration?.connection === 'none') return undefined;
+  const lookup = withOptions(run, { ...run.options, timeout: limits.lookupMs });
+  const id = await orFailure(
+    withClient(lookup, async (client, call) => {
+      // Any response carries the ID, even a denial.
+      await orFailure(client.getServers(call));
+      return client.clusterId;
+    }),
+  );
+  if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  return targetLine(describeConnection(connection), id instanceof MokvError ? undefined : id);
 }
 
 async function productionPrompt(run: LocalRun, name: string): Promise<string> {
