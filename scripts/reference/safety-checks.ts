@@ -69,6 +69,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'partial-rename': ['`revert` deletes renamed keys without restoring the originals', '`--force`'],
 
   // Files
+  'empty-backup': [
+    '`revert --from-backup` only deletes keys, because the backup has none of the selected ones',
+    '`--allow-empty`',
+  ],
   'ambiguous-format': ['The first line of a file could be YAML or `.env`', '`--format`'],
   'ambiguous-value': [
     'A value has [two readings](files.md#ambiguous-values): quotes or `#` in `.properties`, `$$` in `.env`, or Base64 in an export',

@@ -31,6 +31,7 @@ export const safetyChecks = {
   'ambiguous-prefix': 'data-loss',
   'partial-export': 'data-loss',
   'partial-rename': 'data-loss',
+  'empty-backup': 'wrong-result',
 
   // Files
   'ambiguous-format': 'mistake',

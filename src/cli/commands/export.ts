@@ -1,15 +1,16 @@
 import { readAsOf } from '../../client/keys/read-keys.ts';
-import type { Item } from '../../client/kv-api.ts';
+import type { Item, RangeEntry } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { noteKeys } from '../../trees/context.ts';
 import { formatEnv } from '../../trees/formats/env-file.ts';
 import { formatYaml } from '../../trees/formats/format-yaml.ts';
 import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
-import { filterExpiring, withoutLeased } from '../../trees/read-items.ts';
+import { filterExpiring, isPermanent, withoutLeased } from '../../trees/read-items.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
 import { warnIfRestricted } from '../advice/restricted-reads.ts';
 import { asOfFlags } from '../framework/arguments/as-of-options.ts';
@@ -21,17 +22,19 @@ import {
   parsePrefixSelection,
   prefixArgument,
   rejectPattern,
+  type Selection,
   selectionFlags,
   watchedRange,
 } from '../framework/arguments/key-selection.ts';
 import { readLines } from '../framework/arguments/read-input.ts';
-import { defineCommand, type Run } from '../framework/command-context.ts';
+import { defineCommand, type LocalRun, type Run } from '../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { BufferedOutput, printNote, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import { renderValue } from '../framework/output/value-output.ts';
 import { keysUnavailableError } from './shared/keys/list-entries.ts';
 import { SkippedKeys } from './shared/keys/skipped-keys.ts';
+import { readBackup } from './shared/read-backup.ts';
 import { reporterOf } from './shared/trees/tree-context.ts';
 
 const flags = [
@@ -41,6 +44,10 @@ const flags = [
     '--keys-from <file>',
     "read key names from a Go mökv server's data directory, or a file with one key per line",
   ).conflicts(['rev', 'at']),
+  flag(
+    '--from-backup <file>',
+    'read a backup file, or - for stdin, instead of a cluster',
+  ).conflicts(['rev', 'at', 'keysFrom']),
   flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
   flag('--unquote-numbers', 'with -o yaml, print decimals such as 3.7 as numbers, not strings'),
   flag('--literal-keys', 'print folder keys as entries, and split Kubernetes labels at their /'),
@@ -55,8 +62,9 @@ export const command = defineCommand({
     'mokv export app/ -o yaml > app.yaml',
     'mokv export app/ --at 1h > before.ndjson',
     'mokv export app/ -o env > .env',
+    'mokv export app/ --from-backup backup.snap',
   ],
-  exitCodes: [0, 1, 2, 3, 4, 5, 6],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6, 8],
   notes: `All keys are read at one revision. The export is complete if it exits with 0 and no warnings.
 Leased keys (locks, elections) are exported with their lease_id and skipped by import.
 -o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
@@ -70,22 +78,59 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
   action: exportKeys,
 });
 
+type Entries = AsyncIterable<RangeEntry | Item> | Iterable<Item>;
+
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const selection = parsePrefixSelection(argument, run.options);
-  const { keysFrom, output: format } = run.options;
-  const past = run.options.rev ?? run.options.at;
+  const { fromBackup, output: format } = run.options;
   const { prefix = '' } = selection.range;
   const isTree = format === 'yaml' || format === 'env';
   if (isTree && run.options.prefix === undefined && endsMidSegment(prefix))
     throw missingSlashError(run, prefix);
   const tree: Item[] = [];
+  const output = new BufferedOutput(run.stdout);
+  const skipped = new SkippedKeys(run);
+  let isEmpty = true;
+  const print = async (items: Entries, now?: number): Promise<void> => {
+    const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
+    try {
+      for await (const item of items) {
+        if (!('key' in item)) continue;
+        if (isTree) tree.push(item);
+        else await output.add(await formatExportLine(item, skipped, now));
+        progress.add(1);
+        isEmpty = false;
+      }
+      progress.end();
+      if (isTree) await output.add(await formatTreeDocument(run, tree, prefix));
+    } finally {
+      progress.end();
+      await output.flush();
+    }
+  };
+  if (fromBackup === undefined) await readCluster(run, selection, argument, print);
+  else {
+    const { items } = await readBackup(run, fromBackup, createKeyFilter(selection));
+    await print(isTree ? await withoutExpiring(run, items) : items, unixTimeMs());
+  }
+  skipped.end();
+  if (!isEmpty) return;
+  // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
+  const { message, hint } = emptySelectionError(run, 'export', selection);
+  await printWarning(run, `${message}; the export is empty`, hint);
+}
+
+async function readCluster(
+  run: Run<typeof flags>,
+  selection: Selection,
+  argument: string | undefined,
+  use: (items: Entries) => Promise<void>,
+): Promise<void> {
+  const { keysFrom } = run.options;
+  const past = run.options.rev ?? run.options.at;
   const names =
     keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
-  const output = new BufferedOutput(run.stdout);
-  const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
-  const skipped = new SkippedKeys(run);
   const restriction = warnIfRestricted(run, selection.range, 'the export may be incomplete');
-  let isEmpty = true;
   try {
     await withTransferClient(run, async (client, call) => {
       // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
@@ -93,32 +138,21 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
       await rejectPattern(run, client, call, { command: 'export', argument });
-      const items =
+      await use(
         names === undefined
           ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
-          : readNamedKeys(client, names, call, createKeyFilter(selection));
-      for await (const item of items) {
-        if (!('key' in item)) continue;
-        if (isTree) tree.push(item);
-        else await output.add(await formatExportLine(item, skipped));
-        progress.add(1);
-        isEmpty = false;
-      }
-      if (!isTree) return;
-      progress.end();
-      await output.add(await formatTreeDocument(run, tree, prefix));
+          : readNamedKeys(client, names, call, createKeyFilter(selection)),
+      );
     });
   } catch (error) {
     throw !names && hasCode(error, 'UNIMPLEMENTED') ? keysUnavailableError(error) : error;
-  } finally {
-    progress.end();
-    await output.flush();
   }
-  skipped.end();
-  if (!isEmpty) return;
-  // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
-  const { message, hint } = emptySelectionError(run, 'export', selection);
-  await printWarning(run, `${message}; the export is empty`, hint);
+}
+
+/** A backup stores a lease as a TTL, so any expiring key may be a lock, which `apply` would make permanent. */
+async function withoutExpiring(run: LocalRun, items: readonly Item[]): Promise<Item[]> {
+  await noteKeys(reporterOf(run), filterExpiring(items), 'skipped: had a TTL or lease');
+  return items.filter(isPermanent);
 }
 
 /**

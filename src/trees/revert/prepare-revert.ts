@@ -6,6 +6,7 @@ import type { Risk } from '../../shared/safety-checks.ts';
 import type { TreeContext } from '../context.ts';
 import { candidateTrees, type SiblingOptions, siblingRisks } from '../plan/sibling-trees.ts';
 import { endsMidSegment } from '../tree-prefix.ts';
+import { type Backup, checkEmptyBackup, rewindToBackup } from './from-backup.ts';
 import { checkRemainder } from './remainder.ts';
 import {
   describeScope,
@@ -26,6 +27,10 @@ import { undo } from './undo.ts';
 interface RevertOptions extends UndoTarget, SiblingOptions {
   /** If set, restores the state at this revision or time instead of undoing a change. */
   readonly to?: RevisionOrTime | undefined;
+  /** If set, restores the state in this backup, which must hold only keys in the scope. */
+  readonly backup?: Backup | undefined;
+  /** Whether a backup without any of the selected keys may delete them. */
+  readonly allowEmpty?: boolean | undefined;
   /** The revision at which the key must have been last modified. */
   readonly ifRev?: number | undefined;
   /** Whether to allow discarding later changes, and undoing half of a rename. */
@@ -45,11 +50,13 @@ export async function prepareRevert(
   scope: Scope,
   options: RevertOptions,
 ): Promise<PreparedRevert> {
-  const { to, ifRev, force = false } = options;
+  const { to, backup, ifRev, force = false } = options;
   if (scope.key === undefined) await checkReadable(context, scope);
-  const reversal = await (to === undefined
-    ? undo(context, scope, options)
-    : rewind(context, scope, to));
+  const reversal = await (backup
+    ? rewindToBackup(context, scope, backup)
+    : to === undefined
+      ? undo(context, scope, options)
+      : rewind(context, scope, to));
   if (ifRev !== undefined) await checkLastRevision(context, scope, reversal, ifRev);
   const planned = planReversal(reversal.steps);
   const { plan, skipped, changedSince } = planned;
@@ -65,8 +72,10 @@ export async function prepareRevert(
       hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
     });
   }
-  const remainder = await checkRemainder(context, { scope, reversal, plan, force });
+  // This cluster's history need not continue from a backup's revision.
+  const remainder = backup ? [] : await checkRemainder(context, { scope, reversal, plan, force });
   const risks = [
+    ...(backup && !options.allowEmpty ? checkEmptyBackup(backup, plan) : []),
     ...(await checkSiblings(context, scope, planned, options)),
     ...remainder.filter((one) => 'check' in one),
   ];

@@ -39,16 +39,18 @@ export interface Destination {
    */
   readonly timeMs: number | undefined;
   readonly relation: 'at' | 'before' | 'after';
+  /** If set, the revision is a backup's, and may be unrelated to this cluster's history. */
+  readonly isBackup?: boolean;
 }
 
-/** Describes a revert: each key's current and target state, as read from the change history. */
+/** Describes a revert: each key's current and target state, as read from the change history or a backup. */
 export interface Reversal {
   readonly steps: readonly RevertStep[];
   readonly destination: Destination;
   /** Description for messages, e.g. "undo revision 12". */
   readonly description: string;
-  /** The target that repeats this exact revert. */
-  readonly target: RevertTarget;
+  /** The target that repeats this exact revert. Undefined if the same command line does. */
+  readonly target: RevertTarget | undefined;
   /** The undone revisions, oldest first; none for a rewind. */
   readonly undone: readonly Revision[];
   readonly warnings: readonly Warning[];
@@ -126,8 +128,9 @@ export function skipReason({ now, wanted, wasLeased }: RevertStep): SkipReason |
   return wasLeased ? 'had a lease' : undefined;
 }
 
+/** Compares the values too, because another cluster's backup may have the same revision by chance. */
 export function isUntouched({ now, wanted }: RevertStep): boolean {
-  return now?.modRevision === wanted?.modRevision;
+  return now?.modRevision === wanted?.modRevision && haveSameValue(now, wanted);
 }
 
 export function haveSameValue(a: Item | undefined, b: Item | undefined): boolean {

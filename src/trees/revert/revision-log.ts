@@ -68,7 +68,7 @@ export function actionIdOf({ revision, author }: Pick<KeyChange, 'revision' | 'a
   return author?.changeset ? `${author.changeset} ${author.user}` : `${revision}`;
 }
 
-/** Reads a range into a map indexed by raw key bytes, as latin1 strings. */
+/** Reads a range into a map indexed by `rawNameOf`. */
 export async function readRangeItems(
   { client, call }: TreeContext,
   range: KeyRange,
@@ -76,10 +76,14 @@ export async function readRangeItems(
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
   for await (const entry of client.rangeAll(range, read)) {
-    if (entry.type === 'item')
-      items.set(Buffer.from(entry.rawKey ?? entry.key).toString('latin1'), entry);
+    if (entry.type === 'item') items.set(rawNameOf(entry), entry);
   }
   return items;
+}
+
+/** The key's bytes as a latin1 string, which is unique even if the key is not UTF-8. */
+export function rawNameOf({ key, rawKey }: Item): string {
+  return Buffer.from(rawKey ?? key).toString('latin1');
 }
 
 /**

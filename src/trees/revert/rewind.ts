@@ -1,5 +1,5 @@
 import { type RevisionOrTime, readAsOf } from '../../client/keys/read-keys.ts';
-import type { KeyRange } from '../../client/kv-api.ts';
+import type { Item, KeyRange } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import type { TreeContext } from '../context.ts';
@@ -23,14 +23,7 @@ export async function rewind(
   const read = await readAsOf(context.client, scope.range, past, context.call);
   const { revision = 0 } = read;
   const wanted = await readRangeItems(context, scope.range, read);
-  const now = await readRangeItems(context, scope.range);
-  const steps = [...new Map([...wanted, ...now])]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, { key }]) => ({ key, now: now.get(name), wanted: wanted.get(name) }));
-  if (steps.length === 0) {
-    const message = `cannot find ${describeScope(scope)}, either now or at revision ${revision}`;
-    throw new MokvError('NOT_FOUND', message);
-  }
+  const steps = await compareWithPresent(context, scope, wanted, `at revision ${revision}`);
   const target = { revision, isTime: typeof past !== 'number' };
   return {
     ...(await accountForLeases(context, scope.range, target, steps)),
@@ -39,6 +32,21 @@ export async function rewind(
     target: { to: revision },
     undone: [],
   };
+}
+
+/** Pairs the wanted items, indexed by `rawNameOf`, with the current ones. Throws NOT_FOUND if there are neither. */
+export async function compareWithPresent(
+  context: TreeContext,
+  scope: Scope,
+  wanted: ReadonlyMap<string, Item>,
+  where: string,
+): Promise<RevertStep[]> {
+  const now = await readRangeItems(context, scope.range);
+  if (now.size + wanted.size === 0)
+    throw new MokvError('NOT_FOUND', `cannot find ${describeScope(scope)}, either now or ${where}`);
+  return [...new Map([...wanted, ...now])]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, { key }]) => ({ key, now: now.get(name), wanted: wanted.get(name) }));
 }
 
 /**

@@ -19,7 +19,10 @@ export function snapshotParts(
       },
     }).finish(),
     ...Object.entries(items).map(([key, value]) =>
-      SnapshotRecord.encode({ key: Buffer.from(key), value: Buffer.from(value) }).finish(),
+      SnapshotRecord.encode({
+        key: Buffer.from(key, 'latin1'),
+        value: Buffer.from(value),
+      }).finish(),
     ),
   ];
   const data = Buffer.concat(records.flatMap((record) => [lengthOf(record), record]));

@@ -50,6 +50,7 @@ export async function printExplanation(
     await write(run.stderr, formatStderrMessage(message, hint));
   if (plan.changes.length > 0) return;
   const hint =
+    reversal.target &&
     (scope.key ?? scope.range.prefix) &&
     `to find another revision for --to: ${suggestCommand(run, 'history', scope)}`;
   const warning = `nothing to revert: ${explainEmptyPlan(revert)}`;
@@ -77,10 +78,10 @@ export function suggestCommand(
 }
 
 function formatDestination(
-  { revision, timeMs, relation }: Destination,
+  { revision, timeMs, relation, isBackup }: Destination,
   to: RevisionOrTime | undefined,
 ): string {
-  const start = `reverting to revision ${revision}`;
+  const start = `reverting to ${isBackup ? "the backup's " : ''}revision ${revision}`;
   // Echo the resolved time, since `14:30` can mean yesterday.
   if (typeof to === 'object' && 'timeMs' in to)
     return `${start}, the state at ${formatZonedTime(to.timeMs)}`;
@@ -93,6 +94,7 @@ function explainEmptyPlan({
   skipped,
 }: PreparedRevert): string {
   if (skipped.length > 0) return 'all changed keys were skipped';
+  if (destination.isBackup) return 'the values already match the backup';
   const since = `revision ${destination.revision}`;
   if (steps.every(isUntouched) && undone.length === 0) return `nothing has changed since ${since}`;
   if (undone.length > 0 && !steps.some(({ hasOtherChanges }) => hasOtherChanges))
@@ -108,7 +110,7 @@ export function toJsonDetails({ reversal: { destination }, skipped }: PreparedRe
 export function revertSchema(parts: SchemaParts) {
   const { z, keySchema } = parts;
   return outcomeSchema(parts).extend({
-    to_rev: z.number().describe('target revision'),
+    to_rev: z.number().describe('target revision, or the revision of the backup'),
     to_time_ms: z
       .number()
       .optional()

@@ -4,7 +4,7 @@ import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { prepareRevert } from '../../../trees/revert/prepare-revert.ts';
-import type { Scope } from '../../../trees/revert/reversal.ts';
+import { isInScope, type Scope } from '../../../trees/revert/reversal.ts';
 import { folderHint } from '../../advice/folder-hint.ts';
 import { parseRevisionOrTime } from '../../framework/arguments/as-of-options.ts';
 import { requireConfirmable } from '../../framework/arguments/confirm.ts';
@@ -17,6 +17,7 @@ import {
 import { parsePrefixSelection } from '../../framework/arguments/key-selection.ts';
 import { ifRevFlag } from '../../framework/arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
+import { readBackup } from '../shared/read-backup.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';
 import { siblingHint, siblingsFlag } from '../shared/trees/tree-flags.ts';
@@ -32,6 +33,13 @@ const flags = [
   flag('--undo <n>', 'undo the changes made in revision n', parseWholeNumber).conflicts('to'),
   flag('--whole', 'also undo all other revisions written by the same command').conflicts('to'),
   flag('--force', 'allow discarding later changes or partially undoing a rename'),
+  flag('--from-backup <file>', 'revert to the state in a backup file, or - for stdin').conflicts([
+    'to',
+    'undo',
+    'whole',
+    'force',
+  ]),
+  flag('--allow-empty', 'with --from-backup, delete the keys if the backup has none of them'),
   siblingsFlag,
   ifRevFlag,
   ...applyFlags,
@@ -44,8 +52,9 @@ export const command = defineCommand({
     'mokv revert cfg/a --to 48213',
     'mokv revert --prefix cfg/ --to 10m --dry-run',
     'mokv revert --undo 48214',
+    'mokv revert --prefix cfg/ --from-backup backup.snap',
   ],
-  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
   notes: `By default, undoes the last change to the key, or the last command under the prefix.
 Only the selected keys are changed. Locks and keys with a lease or TTL are skipped
 and reported on stderr.`,
@@ -59,14 +68,20 @@ and reported on stderr.`,
 async function revert(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { options } = run;
   const scope = parseScope(argument, options);
+  if (options.allowEmpty && options.fromBackup === undefined)
+    throw new MokvError('USAGE', '--allow-empty requires --from-backup');
   if (!options.dryRun) requireConfirmable(run, 'revert');
   const suggest = suggestCommand.bind(undefined, run);
-  const request = { ...options, siblingHint: siblingHint(run, 'revert') };
+  const backup =
+    options.fromBackup === undefined
+      ? undefined
+      : await readBackup(run, options.fromBackup, (key) => isInScope(scope, key));
+  const request = { ...options, backup, siblingHint: siblingHint(run, 'revert') };
   const prepared = await withTreeContext(run, (context) =>
     prepareRevert({ ...context, suggest }, scope, request).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
       const { client, call } = context;
-      const rest = options.to === undefined ? '' : '--to WHEN';
+      const rest = backup ? '--from-backup FILE' : options.to === undefined ? '' : '--to WHEN';
       const hintRequest = { keys: [scope.key], command: 'revert --prefix', rest };
       throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
     }),
@@ -77,14 +92,16 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
     question: `Revert ${count(plan.changes.length, 'key')}?`,
     // Suggest a retry with an explicit revision. Simply rerunning `mokv revert` would undo the latest change, which may
     // be a partial write by this revert.
-    retryHint: `retry with: ${suggest('revert', scope, reversal.target)}${options.force ? ' --force' : ''}`,
+    retryHint:
+      reversal.target &&
+      `retry with: ${suggest('revert', scope, reversal.target)}${options.force ? ' --force' : ''}`,
     explain: () => printExplanation(run, prepared),
     details: toJsonDetails(prepared),
   });
 }
 
 function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): Scope {
-  const { prefix, ifRev } = options;
+  const { prefix, ifRev, fromBackup } = options;
   if (prefix === undefined && key !== undefined)
     return { key, range: singleKeyRange(checkKey(key)) };
   if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev requires a single key');
@@ -95,6 +112,6 @@ function parseScope(key: string | undefined, options: OptionsOf<typeof flags>): 
   if (prefix !== undefined || options.undo !== undefined)
     return { range: parsePrefixSelection(key, options).range };
   throw new MokvError('USAGE', 'missing argument: KEY', {
-    hint: 'specify a key, or use --prefix or --undo',
+    hint: `specify a key, or use --prefix${fromBackup === undefined ? ' or --undo' : ''}`,
   });
 }

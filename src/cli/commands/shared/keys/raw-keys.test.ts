@@ -1,5 +1,8 @@
+import { buffer } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
+import { snapshotParts } from '../../../../../test/support/cli/snapshot-parts.ts';
+import { encodeSnapshotFile } from '../../../../api/snapshot-file.ts';
 
 const cluster = commandsForEachTest();
 
@@ -24,6 +27,20 @@ it.each(['export', 'list --after p/\ufffd', 'apply - --prefix p/ --prune --yes']
     expect(cluster.store.revision).toBe(1);
   },
 );
+
+it('--from-backup skips and reports it, instead of using another name', async () => {
+  const parts = snapshotParts({ 'p/a': '1', 'p/\xfe': '2' });
+  const stdin = await buffer(encodeSnapshotFile(parts, () => undefined));
+  expect(await cluster.run('export --from-backup -', { stdin })).toMatchObject({
+    exit: 2,
+    stdout: expect.stringMatching(/^\{"key":"p\/a".*\n$/),
+    stderr: expect.stringContaining('is not UTF-8'),
+  });
+  const { stdout } = await cluster.run('revert --prefix p/ --from-backup - -yj', { stdin });
+  const skipped = { reason: 'is not UTF-8' };
+  expect(JSON.parse(stdout)).toMatchObject({ left_out: [skipped, skipped] });
+  expect(cluster.store.items.size).toBe(2);
+});
 
 it('delete --prefix deletes it', async () => {
   expect(await cluster.run(['delete', '--prefix', 'p/', '--yes'])).toMatchObject({ exit: 0 });

@@ -1,0 +1,55 @@
+import type { SnapshotOrigin } from '../../api/snapshot-head.ts';
+import type { Item } from '../../client/kv-api.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
+import type { TreeContext } from '../context.ts';
+import type { Plan } from '../plan/plan.ts';
+import { isPermanent } from '../read-items.ts';
+import type { Reversal, Scope, Warning } from './reversal.ts';
+import { rawNameOf } from './revision-log.ts';
+import { compareWithPresent } from './rewind.ts';
+
+/** The selected keys of a verified backup. */
+export interface Backup {
+  readonly origin: SnapshotOrigin;
+  /** Empty if the backup does not record its cluster. */
+  readonly clusterId: string;
+  /** In byte order. A key that had a lease has only the lease's expiration time. */
+  readonly items: readonly Item[];
+}
+
+/** Computes the key states that match a backup. */
+export async function rewindToBackup(
+  context: TreeContext,
+  scope: Scope,
+  { origin: { revision, timeMs }, clusterId, items }: Backup,
+): Promise<Reversal> {
+  const wanted = new Map(items.map((item) => [rawNameOf(item), item]));
+  return {
+    steps: await compareWithPresent(context, scope, wanted, 'in the backup'),
+    destination: { revision, timeMs, relation: 'at', isBackup: true },
+    description: `revert to revision ${revision} of a backup`,
+    target: undefined,
+    undone: [],
+    // The client knows its cluster from the read above.
+    warnings: checkCluster(clusterId, context.client.clusterId),
+  };
+}
+
+function checkCluster(source: string, target: string | undefined): Warning[] {
+  if (source === '')
+    return [{ message: 'the backup has no cluster ID, so it may be from another cluster' }];
+  if (source === target) return [];
+  const here = target === undefined ? 'this cluster has no ID' : `this is cluster ${target}`;
+  return [{ message: `the backup is from another cluster (${source}); ${here}` }];
+}
+
+/** Expiring keys don't count, because a revert skips them. Otherwise, one lock would make a backup look complete. */
+export function checkEmptyBackup({ items }: Backup, { changes }: Plan): Risk[] {
+  if (changes.length === 0 || items.some(isPermanent)) return [];
+  const keys = formatKeyCount(changes.map(({ key }) => key));
+  const message = `the backup has none of the selected keys${items.length > 0 ? ' without a TTL or lease' : ''}, so this only deletes ${keys}`;
+  const hint =
+    "list its keys with 'mokv export --from-backup FILE'; to delete these, add --allow-empty";
+  return [{ check: 'empty-backup', message, hint }];
+}
