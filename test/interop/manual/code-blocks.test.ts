@@ -35,9 +35,21 @@ const pageSetups: Readonly<Record<string, string>> = {
   'docs/from-mokv.md': `
     mokv set greeting hello; mkdir -p /var/lib/old/raft
     printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,
+  // Waits until backup-command has encrypted a backup with the key and has removed the plaintext.
+  'docs/running/backups.md encrypted': `
+    age-keygen -o backup-key.txt; age-keygen -y backup-key.txt > backup-recipients.txt
+    mokv set config/pool 20
+    until saved=$(ls /var/backups/mokv/*.age | tail -1) && [ ! -e "\${saved%.age}" ] &&
+      age -d -i backup-key.txt "$saved" | mokv export --from-backup - | grep pool; do sleep 0.1; done
+    cp "$saved" backup.snap.age; mokv delete config/pool`,
   'docs/using/recipes.md nginx': withNginx,
   'docs/using/recipes.md rolling': withNginx,
   'docs/running/monitoring.md': `cp ${resolve('deploy/prometheus/rules.yaml')} .`,
+};
+
+/** Node settings that a page omits, because they only keep the test from waiting. */
+const pageSettings: Readonly<Record<string, string>> = {
+  'docs/running/backups.md encrypted': 'backup-every: 2s\n',
 };
 
 /** Isolates the script as host n1 with its own loopback, so the default ports are free and no process outlives it. */
@@ -55,7 +67,7 @@ describe.runIf(hasOwnMachines())('the samples produce the documented output', ()
     const text = [situation, ...ofRun.map(({ code }) => code)].join('\n');
     const missing = await providePrograms(text, join(home, 'programs'));
     if (missing !== undefined) skip(`it needs ${missing}`);
-    const flaws = await runSamples(withNode(ofRun, situation), (script) =>
+    const flaws = await runSamples(withNode(ofRun, situation, pageSettings[name]), (script) =>
       onOwnMachine(script, home),
     );
     expect(flaws.length, flaws.join('\n')).toBe(0);
@@ -77,7 +89,7 @@ it('the TypeScript samples type-check', async () => {
 });
 
 /** Prepends steps that start a node with the samples marked `config`, unless the page starts its own node. */
-function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
+function withNode(ofRun: readonly Sample[], situation: string, settings = ''): Sample[] {
   const startsNode = ({ marks, code }: Sample): boolean =>
     marks.background === '' || code.includes('mokv serve --top');
   if (ofRun.some(startsNode)) return [...ofRun];
@@ -86,7 +98,11 @@ function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
   const first = { ...(ofRun[0] as Sample), marks: {} };
   const start = inBackground('mokv cert init\nmokv serve --config-file .node.yaml');
   return [
-    { ...first, marks: { file: '.node.yaml' }, code: `bootstrap: true\n${config.join('')}` },
+    {
+      ...first,
+      marks: { file: '.node.yaml' },
+      code: `bootstrap: true\n${settings}${config.join('')}`,
+    },
     { ...first, language: 'sh', code: `${start}\n${situation}` },
     ...ofRun.filter((sample) => !isConfig(sample)),
   ];
@@ -113,7 +129,7 @@ async function providePrograms(text: string, directory: string): Promise<string 
     if (!hasEtcdPrograms(`samples with ${name}`)) return name;
     symlinkSync(await etcdProgram(name), join(directory, name));
   }
-  return ['coredns', 'curl', 'dig', 'grpcurl', 'jq', 'nginx', 'openssl', 'promtool']
+  return ['age', 'coredns', 'curl', 'dig', 'grpcurl', 'jq', 'nginx', 'openssl', 'promtool']
     .filter(calls)
     .find(
       (name) =>
