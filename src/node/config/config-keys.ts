@@ -345,6 +345,7 @@ export const configKeys = {
     topic: 'backups',
     rule: countRule(0, 100_000),
     default: '0',
+    since: '0.6.0',
     help: 'also keep the first backup of each of this many days (UTC)',
   },
   'backup-command': {

@@ -115,6 +115,15 @@ describe.skipIf(!hasHelm)('the chart', () => {
     expect([status, [...(stdout.match(/\S.*hold.version.*/gi) ?? [])]]).toEqual([0, lines]);
   });
 
+  it.each([
+    [30, ['backup-keep-daily: 30']],
+    [0, []],
+  ])('sets backup.keepDaily=%i only if needed, for older images', (days, lines) => {
+    const values = `--set=backup.enabled=true,backup.keepDaily=${days}`;
+    const { stdout, status } = helm(`template kv ${chart} ${image} ${values}`);
+    expect([status, [...(stdout.match(/backup-keep-daily.*/g) ?? [])]]).toEqual([0, lines]);
+  });
+
   it('has no symbolic link, which Flux would drop', () => {
     const entries = readdirSync(chart, { recursive: true, withFileTypes: true });
     expect(entries.filter((entry) => entry.isSymbolicLink())).toEqual([]);
