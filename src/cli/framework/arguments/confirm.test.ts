@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CommandRun, commandContext } from '../../../../test/support/cli/command-run.ts';
 import type { AddressOptions } from '../../../client/contexts/resolve-connection.ts';
@@ -80,6 +81,26 @@ it.each([
       'deleting',
     ),
   ).toThrow(message);
+});
+
+it('declines if another terminal switches the context during the question', async () => {
+  const configHome = join(home, 'switched');
+  const config = join(configHome, 'mokv', 'config.yaml');
+  await mkdir(dirname(config), { recursive: true });
+  const use = (name: string) =>
+    writeFile(
+      config,
+      `current: ${name}\ncontexts: { a: { endpoints: ['a:1'] }, b: { endpoints: ['b:1'] } }\n`,
+      { mode: 0o600 },
+    );
+  await use('a');
+  const context = commandContext([], { environment: { home, configHome } });
+  const stdin = new PassThrough();
+  const answer = confirm(withOptions({ ...context, stdin }, { yes: false }), 'Delete 2 keys?');
+  await expect.poll(() => context.stderr.text).toContain('Target: context a');
+  await use('b');
+  stdin.end('y\n');
+  await expect(answer).rejects.toThrow('the target changed to context b');
 });
 
 async function ask(

@@ -60,6 +60,14 @@ export async function confirm(
       ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
       : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
+  // The command connects anew, and another terminal may have switched the context while the question was open.
+  const now = await resolveConnection(run.environment, run.options);
+  if (target === undefined && `${now.endpoints.value}` !== `${connection.endpoints.value}`) {
+    const message = `the target changed to ${describeConnection(now)} while the question was open`;
+    throw new MokvError('DECLINED', message, {
+      hint: 'nothing was changed; run the command again',
+    });
+  }
 }
 
 /** Returns undefined for a command without a cluster. A failed lookup only leaves out the ID. */
