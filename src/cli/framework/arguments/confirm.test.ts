@@ -1,12 +1,14 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type CommandRun, commandContext } from '../../../../test/support/cli/command-run.ts';
 import type { AddressOptions } from '../../../client/contexts/resolve-connection.ts';
+import { ClientPool } from '../client-pool.ts';
 import { type OutputOptions, withOptions } from '../command-context.ts';
 import { type ConfirmOptions, confirm, requireConfirmable } from './confirm.ts';
+import { withClient } from './connection-options.ts';
 
 let home: string;
 
@@ -83,24 +85,41 @@ it.each([
   ).toThrow(message);
 });
 
-it('declines if another terminal switches the context during the question', async () => {
-  const configHome = join(home, 'switched');
-  const config = join(configHome, 'mokv', 'config.yaml');
-  await mkdir(dirname(config), { recursive: true });
-  const use = (name: string) =>
-    writeFile(
-      config,
-      `current: ${name}\ncontexts: { a: { endpoints: ['a:1'] }, b: { endpoints: ['b:1'] } }\n`,
+describe('if another terminal switches the context', () => {
+  async function use(name: string) {
+    const configHome = join(home, 'switched');
+    const contexts = ['a', 'b'].map(
+      (one, at) => `${one}: { endpoints: ['127.0.0.1:${at + 1}'], insecure: true }`,
+    );
+    await mkdir(join(configHome, 'mokv'), { recursive: true });
+    await writeFile(
+      join(configHome, 'mokv/config.yaml'),
+      `current: ${name}\ncontexts: { ${contexts} }\n`,
       { mode: 0o600 },
     );
-  await use('a');
-  const context = commandContext([], { environment: { home, configHome } });
-  const stdin = new PassThrough();
-  const answer = confirm(withOptions({ ...context, stdin }, { yes: false }), 'Delete 2 keys?');
-  await expect.poll(() => context.stderr.text).toContain('Target: context a');
-  await use('b');
-  stdin.end('y\n');
-  await expect(answer).rejects.toThrow('the target changed to context b');
+    return commandContext([], { environment: { home, configHome } });
+  }
+
+  it('during the question, a one-shot command stops', async () => {
+    const context = await use('a');
+    const stdin = new PassThrough();
+    const answer = confirm(withOptions({ ...context, stdin }, { yes: false }), 'Delete 2 keys?');
+    await expect.poll(() => context.stderr.text).toContain('Target: context a');
+    await use('b');
+    stdin.end('y\n');
+    await expect(answer).rejects.toThrow('the target changed to context b');
+  });
+
+  it('before the question, a REPL names the context that it is still connected to', async () => {
+    const clients = new ClientPool();
+    onTestFinished(() => clients.close());
+    const context = { ...(await use('a')), clients, stdin: new PassThrough().end('y\n') };
+    const run = withOptions(context, { yes: false, timeout: 1000 });
+    await withClient(run, async () => undefined);
+    await use('b');
+    await confirm(run, 'Delete 2 keys?');
+    expect(context.stderr.text).toContain('Target: context a');
+  });
 });
 
 async function ask(

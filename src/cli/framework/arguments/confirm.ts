@@ -1,17 +1,16 @@
 import { createInterface } from 'node:readline';
-import {
-  type AddressOptions,
-  type ResolvedConnection,
-  resolveConnection,
+import type {
+  AddressOptions,
+  ResolvedConnection,
 } from '../../../client/contexts/resolve-connection.ts';
 import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import { describeConnection, targetLine } from '../../../terminal/target-line.ts';
-import { type CommandContext, type LocalRun, withOptions } from '../command-context.ts';
+import { type CommandContext, type LocalRun, type Run, withOptions } from '../command-context.ts';
 import { colorLevel, loadChalk } from '../output/color.ts';
-import { withClient } from './connection-options.ts';
+import { connectionInUse, withClient } from './connection-options.ts';
 import { flag, type OptionsOf } from './flags.ts';
 
 const limits = {
@@ -51,17 +50,18 @@ export async function confirm(
   target?: string,
 ): Promise<void> {
   if (run.options.yes) return;
-  const connection = await resolveConnection(run.environment, run.options);
+  const lookup = withOptions(run, { ...run.options, timeout: limits.lookupMs });
+  const connection = await connectionInUse(lookup);
   const name = connection.production ? connection.context.value : undefined;
-  const line = target ?? (await describeCluster(run, connection));
+  const line = target ?? (await describeCluster(lookup, connection));
   const shown = (line ? `${escapeLine(line)}\n` : '') + escapeBytes(Buffer.from(question));
   const isYes =
     name === undefined
       ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
       : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
-  // The command connects anew, and another terminal may have switched the context while the question was open.
-  const now = await resolveConnection(run.environment, run.options);
+  // A one-shot command connects anew, and another terminal may have switched the context while the question was open.
+  const now = await connectionInUse(lookup);
   if (target === undefined && `${now.endpoints.value}` !== `${connection.endpoints.value}`) {
     const message = `the target changed to ${describeConnection(now)} while the question was open`;
     throw new MokvError('DECLINED', message, {
@@ -72,13 +72,12 @@ export async function confirm(
 
 /** Returns undefined for a command without a cluster. A failed lookup only leaves out the ID. */
 async function describeCluster(
-  run: LocalRun<AddressOptions>,
+  run: Run,
   connection: ResolvedConnection,
 ): Promise<string | undefined> {
   if (run.parsed?.declaration?.connection === 'none') return undefined;
-  const lookup = withOptions(run, { ...run.options, timeout: limits.lookupMs });
   const id = await orFailure(
-    withClient(lookup, async (client, call) => {
+    withClient(run, async (client, call) => {
       // Any response carries the ID, even a denial.
       await orFailure(client.getServers(call));
       return client.clusterId;

@@ -9,7 +9,7 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { ClientOptions, KvClient } from '../../../client/kv-client.ts';
 import type { AttemptTrace } from '../../../client/routing/routed-calls.ts';
 import { savedPinOptions } from '../../../client/routing/saved-pin.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import { formatRtt } from '../../../shared/text/quantity.ts';
@@ -80,6 +80,17 @@ export function withMonitoringClient<Result>(
   return withOpenClient(run, use, { monitoring: true });
 }
 
+/** The settings that each client was opened with. */
+const connections = new WeakMap<KvClient, ResolvedConnection>();
+
+/** Returns where this command's calls go. A REPL or dashboard keeps its client when the current context changes. */
+export async function connectionInUse(run: Run): Promise<ResolvedConnection> {
+  const pooled =
+    run.clients &&
+    (await withOpenClient(run, async (client) => connections.get(client)).catch(ignoreMokvError));
+  return pooled ?? resolveConnection(run.environment, run.options);
+}
+
 async function withOpenClient<Result>(
   run: Run,
   use: (client: KvClient) => Promise<Result>,
@@ -92,9 +103,10 @@ async function withOpenClient<Result>(
     clients?.trace?.(attempt);
     run.stderr.write(formatTraceLine(attempt));
   };
-  const open = async (): Promise<KvClient> =>
-    openClient(
-      await resolveConnection(environment, options),
+  const open = async (): Promise<KvClient> => {
+    const connection = await resolveConnection(environment, options);
+    const opened = await openClient(
+      connection,
       { key, expiry },
       {
         // Don't route reads to the REPL's in-process node when flags target another cluster.
@@ -111,6 +123,9 @@ async function withOpenClient<Result>(
         timeoutMs: !clients && options.timeout > callTimeoutMs ? options.timeout : undefined,
       },
     );
+    connections.set(opened, connection);
+    return opened;
+  };
   let client: KvClient | undefined;
   try {
     client = await (clients?.open(key, open) ?? open());
