@@ -94,7 +94,7 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   await untilChanges();
   await cluster.compact(n1);
 
-  for (const node of cluster.nodes) await restart(node, program);
+  for (const node of cluster.nodes) await restart(node, program, hold);
   await cluster.makeLeader(n3);
   await untilChanges();
   expect((await statusOf(n3)).cluster).toEqual(before);
@@ -117,10 +117,10 @@ async function rollBackOne({ version, program }: Release, canRecover: boolean): 
   await succeed(node, 'raft compact n1');
   await succeed(node, 'set logged 3');
   await succeed(node, `snapshot save ${backup}`);
-  expect((await statusOf(node)).hold).toEqual({ members: ['n1'], release: version });
+  expect((await statusOf(node)).hold).toMatchObject({ members: ['n1'], release: version });
   const data = await succeed(node, 'export -o json');
 
-  await restart(node, program);
+  await restart(node, program, hold);
   expect(await succeed(node, 'export -o json')).toBe(data);
   await succeed(node, `snapshot restore ${backup} -y`, program);
 
@@ -135,7 +135,7 @@ async function rollBackOne({ version, program }: Release, canRecover: boolean): 
   expect(await succeed(node, 'get logged')).toBe('3');
 
   await restart(node, currentProgram);
-  await succeed(node, 'set finished 4');
+  await node.logged('hold-version was removed');
   await expect
     .poll(() => statusOf(node))
     .toMatchObject({ cluster: { version: clusterVersions.current }, hold: null });
@@ -148,7 +148,10 @@ async function rollBackManaged({ version, program }: Release): Promise<void> {
   await cluster.join(await cluster.invite(first));
   await untilVoters(first, ['n1', 'n2', 'n3']);
   await cluster.install(currentProgram, { ...hold, MOKV_LEADER_PRIORITY: '0' });
-  expect((await statusOf(first)).hold).toEqual({ members: ['n1', 'n2', 'n3'], release: version });
+  expect((await statusOf(first)).hold).toMatchObject({
+    members: ['n1', 'n2', 'n3'],
+    release: version,
+  });
 
   const run = (line: string, stdin = '') => cluster.run(first, line.split(' '), stdin);
   await run('set app/color blue');
@@ -162,7 +165,7 @@ async function rollBackManaged({ version, program }: Release): Promise<void> {
   await run('wait --nodes 4');
   await cluster.run(second, ['raft', 'compact', 'n2']);
 
-  await cluster.install(program);
+  await cluster.install(program, hold);
   await run('wait --nodes 4');
   expect(await readFile(join(second.home, '.mokv/managed.yaml'), 'utf8')).toContain('verify-every');
   for (const node of cluster.nodes) {

@@ -8,7 +8,7 @@ import { withClient } from '../framework/arguments/connection-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
 import { warnOfCaKey } from './member/change-member.ts';
-import { describeRemoval } from './member/preview-change.ts';
+import { describeRemoval, warnOfRaise } from './member/preview-change.ts';
 import { warnOfLostSettings } from './shared/backup-settings.ts';
 
 export const command = defineCommand({
@@ -33,6 +33,7 @@ async function leave(run: Run<ConfirmOptions>): Promise<void> {
   const consequence =
     server === undefined ? `${id} is not a member` : describeRemoval(status, server);
   await warnOfLostSettings(run, status, id);
+  if (server !== undefined) await warnOfRaise(run, status, id);
   await confirm(run, `${consequence}. Remove and stop ${id}?`);
   // Start a new deadline, because the user may have spent a long time at the prompt.
   await withClient(run, async ({ cluster, gossip }, call) => {

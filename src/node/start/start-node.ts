@@ -223,7 +223,11 @@ async function openBase(
   const { storage, durable, directoryId } = await openData(options);
   shutdown.addWriter(() => storage.close());
   await storage.watchFiles();
-  await recordHold(config.dataDir, config.holdsVersion);
+  if (await recordHold(config.dataDir, config.holdsVersion))
+    logger.log.warn(
+      { hint: 'once no member has it, the cluster version may be raised for good' },
+      'hold-version was removed',
+    );
   await options.reserve.enableFor(config.dataDir);
   const audited = { ...first, ...(await openAudit(shutdown, first)) };
   shutdown.add(pollFileAlarms(audited.alarms, logger));

@@ -27,5 +27,5 @@ export function heldVersionError(
 ): MokvError | undefined {
   if (holders.length === 0) return undefined;
   const message = `the cluster does not support ${feature} while hold-version is set on ${holders.join(', ')}`;
-  return new MokvError(code, message, { hint: `nothing was written; ${endHoldHint}` });
+  return new MokvError(code, message, { hint: endHoldHint });
 }

@@ -28,13 +28,26 @@ describe('member remove', () => {
   });
 
   it.each([
-    [['n3'], true],
-    [['n2', 'n3'], false],
-  ])('says if it removes the last of the members %j with hold-version', async (members, isLast) => {
-    cluster.server.status = { ...cluster.server.status, versionHold: { members } };
-    const { stdout } = await mokv('member remove n3 --dry-run');
-    expect(stdout.includes('can lose 0, and no member with hold-version; ')).toBe(isLast);
-  });
+    { who: 'the only holder', flag: '--dry-run', members: ['n3'], warns: true },
+    { who: 'a member that may be a holder', flag: '-y', members: [], warns: true },
+    { who: 'one of two holders', flag: '--dry-run', members: ['n2', 'n3'], warns: false },
+    {
+      who: 'a holder of the newest version',
+      flag: '-y',
+      members: ['n3'],
+      warns: false,
+      version: 14,
+    },
+  ])(
+    'knows whether removing $who can end the way back',
+    async ({ flag, members, warns, version = 12 }) => {
+      const versions = { clusterVersion: version, clusterVersionMax: 14, versionHold: { members } };
+      cluster.server.status = { ...cluster.server.status, ...versions };
+      cluster.server.answers.removeMember = () => ({});
+      const { exit, stderr } = await mokv(`member remove n3 ${flag}`);
+      expect([exit, stderr.includes('never go back to mokv 0.4.0')]).toEqual([0, warns]);
+    },
+  );
 
   it('--dry-run supports JSON output', async () => {
     expect(JSON.parse((await mokv('member remove n3 --dry-run -j')).stdout)).toEqual({

@@ -13,7 +13,7 @@ import type { Run } from '../../framework/command-context.ts';
 import { printNote, printResult, printWarning, writeRaw } from '../../framework/output/output.ts';
 import { clearLine, showsProgress } from '../../framework/output/progress.ts';
 import { warnOfLostSettings } from '../shared/backup-settings.ts';
-import { previewAddition, previewRemoval, printPreview } from './preview-change.ts';
+import { previewAddition, previewRemoval, printPreview, warnOfRaise } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
 
@@ -83,6 +83,7 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
   if (!options.yes || options.dryRun) {
     const preview = await previewRemoval(run, id, 'removing');
     await warnOfLostSettings(run, preview.status, id);
+    await warnOfRaise(run, preview.status, id);
     if (options.dryRun) return printPreview(run, preview, { id });
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
@@ -96,7 +97,7 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
 
 /** Resolves with a status from before the removal, if a node responded in time. */
 async function removeAndWarn(
-  run: Run,
+  run: Run<typeof removeFlags>,
   cluster: ClusterClient,
   id: string,
   call: CallLimits,
@@ -111,6 +112,7 @@ async function removeAndWarn(
       status.catch(ignoreMokvError),
     ),
   );
+  if (run.options.yes) await warnOfRaise(run, any, id);
   await cluster.removeMember(id, call);
   // A member that is down cannot be asked, so assume that it is like the others.
   if ((own ?? any)?.managed) await warnOfCaKey(run, id);
@@ -139,6 +141,7 @@ export async function replaceMember(
   const record = { old, new: id, addr };
   if (options.dryRun || !options.yes) {
     const preview = await previewRemoval(run, old, 'removing');
+    await warnOfRaise(run, preview.status, old);
     if (options.dryRun) return printPreview(run, preview, record);
     await confirm(run, `Add ${id} at ${addr}, then remove ${old}?`);
   }

@@ -1,14 +1,16 @@
 import type { mokv } from '../../../api/gen/messages.js';
+import { canRaiseVersion } from '../../../client/health/findings/version-hold.ts';
 import { roleOf } from '../../../client/health/members.ts';
 import { countVoters, quorumRecord, quorumText } from '../../../client/health/quorum.ts';
 import { stateAtLeader } from '../../../client/health/states.ts';
 import { onlyVoterHint, quorumOf } from '../../../shared/cluster/member-state.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
+import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../framework/command-context.ts';
-import { printResult } from '../../framework/output/output.ts';
+import { printResult, printWarning } from '../../framework/output/output.ts';
 import { requireMember } from '../shared/call-nodes.ts';
 
 /** Prints the quorum that would result from adding or promoting this server. Changes nothing. */
@@ -101,7 +103,23 @@ export function describeRemoval(
     left === 0
       ? 'no voters'
       : `${count(left, 'voter')}, which can lose ${quorumRecord(left).can_lose}`;
-  const isLastHolder = verb === 'removing' && status.versionHold?.members?.join() === id;
-  const hold = isLastHolder ? ', and no member with hold-version' : '';
-  return escapeLine(`${verb} ${what} leaves ${rest}${hold}`);
+  return escapeLine(`${verb} ${what} leaves ${rest}`);
+}
+
+/** Warns if `id` may be all that keeps the cluster at an older version. Only a leader knows of other holders. */
+export async function warnOfRaise(
+  run: Run,
+  status: mokv.v1.StatusResponse | undefined,
+  id: string,
+): Promise<void> {
+  if (status === undefined || !canRaiseVersion(status)) return;
+  const leader = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call)).catch(
+    ignoreMokvError,
+  );
+  if ((leader ?? status).versionHold?.members?.some((holder) => holder !== id)) return;
+  await printWarning(
+    run,
+    `without ${id}, the cluster may raise its version, and can then never go back to mokv ${oldestReleaseFor(status.clusterVersion)}`,
+    'to keep the way back, first restart another member with MOKV_HOLD_VERSION=true',
+  );
 }

@@ -7,7 +7,7 @@ import {
 } from '../../../client/health/active-certificates.ts';
 import { type Assessment, assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
 import { backupAge } from '../../../client/health/findings/backups.ts';
-import { versionHoldOf } from '../../../client/health/findings/version-hold.ts';
+import { describeHolders, versionHoldOf } from '../../../client/health/findings/version-hold.ts';
 import { roleOf } from '../../../client/health/members.ts';
 import { quorumRecord, toleranceText } from '../../../client/health/quorum.ts';
 import { describeState, ownState } from '../../../client/health/states.ts';
@@ -214,7 +214,7 @@ function backupTexts({ backup }: mokv.v1.StatusResponse, now: number): string[] 
 
 function holdTexts(assessment: Assessment): string[] {
   const hold = versionHoldOf(assessment);
-  return hold ? [`can go back to mokv ${hold.release}, held by ${hold.members.join(', ')}`] : [];
+  return hold ? [`can go back to mokv ${hold.release}, held by ${describeHolders(hold)}`] : [];
 }
 
 function backupRecord(backup: mokv.v1.IBackupStatus): object {
@@ -318,10 +318,13 @@ function holdSchema({ z }: SchemaParts) {
   return z
     .object({
       members: z.array(z.string()).describe('members that have hold-version'),
+      unreachable: z
+        .array(z.string())
+        .describe('if none is known to have it, the members that are down and keep the version'),
       release: z.string().describe('oldest release that the cluster can go back to'),
     })
     .nullable()
-    .describe('null if no member has hold-version');
+    .describe('null if the cluster version is not held');
 }
 
 function nodeSchema({ z, commitSchema }: SchemaParts) {

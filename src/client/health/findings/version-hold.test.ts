@@ -19,12 +19,29 @@ function viewOf(known: Record<string, string[] | undefined>, clusterVersion = 12
 }
 
 it.each([
-  ['nobody holds', { n1: [], n2: [] }, undefined],
-  ['a holder is down', { n1: ['n3'], n2: [] }, { members: ['n3'], release: 'from the leader' }],
-  ['the leader has outdated news', { n1: ['n2'], n2: [] }, undefined],
-  ['the leader is older', { n1: undefined, n2: ['n2'] }, { members: ['n2'], release: '0.4.0' }],
+  ['nobody holds', { n1: [], n2: [], n3: [] }, undefined],
+  [
+    'a member has been down since before the election',
+    { n1: [], n2: [] },
+    { members: [], unreachable: ['n3'], release: 'from the leader' },
+  ],
+  [
+    'a holder is down',
+    { n1: ['n3'], n2: [] },
+    { members: ['n3'], unreachable: [], release: 'from the leader' },
+  ],
+  ['the leader has outdated news', { n1: ['n2'], n2: [], n3: [] }, undefined],
+  [
+    'the leader is older',
+    { n1: undefined, n2: ['n2'] },
+    { members: ['n2'], unreachable: [], release: '0.4.0' },
+  ],
 ])('finds the hold if %s', (_, known, hold) => {
   expect(versionHoldOf(viewOf(known))).toEqual(hold);
+});
+
+it('finds none if a member is down at the newest version', () => {
+  expect(versionHoldOf(viewOf({ n1: [], n2: [] }, 14))).toBeUndefined();
 });
 
 it.each([
@@ -40,6 +57,6 @@ it.each([
 it('names the upgraded managed members that lack the setting', () => {
   const { findings } = assess(viewOf({ n1: ['n1'], n2: [], n3: undefined }));
   expect(findings.find(({ code }) => code === 'version-held')?.evidence).toMatch(
-    /; without it, n2 may remember settings/,
+    /; without hold-version, n2 may remember settings/,
   );
 });

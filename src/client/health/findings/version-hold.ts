@@ -1,3 +1,5 @@
+import type { mokv } from '../../../api/gen/messages.js';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { endHoldHint, oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { type ClusterView, memberStatuses } from '../cluster-view.ts';
 import type { Findings, HealthContext } from '../finding.ts';
@@ -5,46 +7,67 @@ import type { Findings, HealthContext } from '../finding.ts';
 export interface VersionHold {
   /** The members that have hold-version. */
   readonly members: readonly string[];
+  /** If no member is known to have it: those that are down, and so keep the version all the same. */
+  readonly unreachable: readonly string[];
   /** The oldest release that the cluster can go back to. */
   readonly release: string;
 }
 
-/** Returns undefined if no member is known to have hold-version. The leader answers for those that are down. */
-export function versionHoldOf({ status, nodes }: ClusterView): VersionHold | undefined {
-  const members = status.servers
-    .map(({ id }) => id ?? '')
-    .filter((id) => (nodes.get(id) ?? status).versionHold?.members?.includes(id));
-  if (members.length === 0) return undefined;
+/** Whether the node supports more than its cluster's version. The first one is also that of every new cluster. */
+export function canRaiseVersion({
+  clusterVersion,
+  clusterVersionMax,
+}: mokv.v1.StatusResponse): boolean {
+  return clusterVersion > clusterVersions.first && clusterVersion < (clusterVersionMax ?? 0);
+}
+
+/** Returns undefined if nothing but an older release keeps the version. The leader answers for members that are down. */
+export function versionHoldOf(view: ClusterView): VersionHold | undefined {
+  const { status, nodes } = view;
+  const ids = status.servers.map(({ id }) => id ?? '');
+  const members = ids.filter((id) => (nodes.get(id) ?? status).versionHold?.members?.includes(id));
+  // A leader that was elected after the last holder went down has never heard of the hold.
+  const isUnexplained =
+    members.length === 0 && memberStatuses(view).every(([, node]) => canRaiseVersion(node));
+  const unreachable = isUnexplained ? ids.filter((id) => !nodes.has(id)) : [];
+  if (members.length + unreachable.length === 0) return undefined;
   // A node of 0.5 and earlier names no release.
-  return {
-    members,
-    release: status.versionHold?.release ?? oldestReleaseFor(status.clusterVersion),
-  };
+  const release = status.versionHold?.release ?? oldestReleaseFor(status.clusterVersion);
+  return { members, unreachable, release };
+}
+
+export function describeHolders({ members, unreachable }: VersionHold): string {
+  return members.length > 0 ? members.join(', ') : `${unreachable.join(', ')} (not reachable)`;
 }
 
 export function* versionHoldFindings(facts: HealthContext): Findings {
   const hold = versionHoldOf(facts);
   if (hold === undefined) return;
   const { clusterVersion } = facts.status;
-  const newest = Math.max(...[...facts.nodes.values()].map((node) => node.clusterVersionMax ?? 0));
-  const cost =
+  const statuses = memberStatuses(facts);
+  const newest = Math.max(...statuses.map(([, node]) => node.clusterVersionMax ?? 0));
+  const others = statuses.flatMap(([id, { managed, versionHold }]) =>
+    managed && versionHold && !hold.members.includes(id) ? id : [],
+  );
+  const evidence = [
+    `the cluster can go back to mokv ${hold.release}`,
     newest > clusterVersion
       ? `the features and safety fixes of version ${newest} are off`
-      : 'no feature is off';
-  const others = memberStatuses(facts).flatMap(([id, node]) =>
-    node.managed && node.versionHold && !hold.members.includes(id) ? id : [],
-  );
-  const gap =
+      : 'no feature is off',
     others.length > 0
-      ? `; without it, ${others.join(', ')} may remember settings that an older release rejects`
-      : '';
+      ? `without hold-version, ${others.join(', ')} may remember settings that an older release rejects`
+      : [],
+  ];
   yield {
     code: 'version-held',
     severity: 'notice',
-    subjects: hold.members,
-    what: `hold-version on ${hold.members.join(', ')} keeps the cluster at version ${clusterVersion}`,
+    subjects: [...hold.members, ...hold.unreachable],
+    what: `the cluster is held at version ${clusterVersion} by ${describeHolders(hold)}`,
     brief: 'holds the cluster version',
-    evidence: `the cluster can go back to mokv ${hold.release}; ${cost}${gap}`,
-    fix: endHoldHint,
+    evidence: evidence.flat().join('; '),
+    fix:
+      hold.members.length > 0
+        ? endHoldHint
+        : 'to keep the way back, restart another member with MOKV_HOLD_VERSION=true before you remove one',
   };
 }
