@@ -3,6 +3,7 @@ import type { Item, RangeEntry } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
@@ -20,6 +21,7 @@ import {
   createKeyFilter,
   emptySelectionError,
   parsePrefixSelection,
+  patternAsPrefixError,
   prefixArgument,
   rejectPattern,
   type Selection,
@@ -66,7 +68,7 @@ export const command = defineCommand({
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 8],
   notes: `All keys are read at one revision. The export is complete if it exits with 0 and no warnings.
-Leased keys (locks, elections) are exported with their lease_id and skipped by import.
+Leased keys (locks, elections) are exported with their lease_id and skipped by import; a backup has only their TTL.
 -o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
   flags,
@@ -111,7 +113,18 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   if (fromBackup === undefined) await readCluster(run, selection, argument, print);
   else {
     const { items } = await readBackup(run, fromBackup, createKeyFilter(selection));
-    await print(isTree ? await withoutExpiring(run, items) : items, unixTimeMs());
+    if (items.length === 0 && argument?.includes('*'))
+      throw patternAsPrefixError(run, 'export', argument);
+    const now = unixTimeMs();
+    await print(isTree ? await withoutExpiring(run, items) : items, now);
+    const alive = items.filter(({ expiresAtMs = 0 }) => expiresAtMs > now).map(({ key }) => key);
+    if (!isTree && alive.length > 0) {
+      await printWarning(
+        run,
+        `a backup stores a lease as a TTL, so this may include locks: ${formatKeyCount(alive)}`,
+        'an imported lock blocks others until it expires; -o yaml leaves these keys out',
+      );
+    }
   }
   skipped.end();
   if (!isEmpty) return;
@@ -202,7 +215,7 @@ export async function formatExportLine(
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
     const hint =
-      "snapshots include all keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node";
+      "only a restore copies such keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node, then 'mokv snapshot restore FILE'";
     await skipped.add(key, 'is not UTF-8', hint);
     return '';
   }

@@ -143,8 +143,9 @@ function toPlannedChanges({ key, now: before, wanted }: RevertStep): PlannedChan
   return [before ? { action: 'update', key, before, after } : { action: 'create', key, after }];
 }
 
-export function skippedKeysHint(keys: readonly SkippedKey[]): string {
-  const restore = "'mokv history KEY' shows the earlier values, and 'mokv set' restores one";
+export function skippedKeysHint(keys: readonly SkippedKey[], isBackup = false): string {
+  const source = isBackup ? 'export KEY --from-backup FILE' : 'history KEY';
+  const restore = `'mokv ${source}' shows the earlier values, and 'mokv set' restores one`;
   const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
   return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
 }

@@ -124,7 +124,14 @@ describe('export --from-backup', () => {
     await save();
     const { stdout, stderr } = await offline(`${file} c/ -o yaml`);
     expect([stdout.includes('lock'), stderr]).toEqual([false, expect.stringContaining('"c/lock"')]);
-    expect((await offline(`${file} c/lock`)).stdout).toContain('"ttl_ms":3');
+    expect(await offline(`${file} c/lock`)).toMatchObject({
+      stdout: expect.stringContaining('"ttl_ms":3'),
+      stderr: expect.stringContaining('may include locks'),
+    });
+  });
+
+  it('rejects a pattern as a prefix, as a live export does', async () => {
+    expect(await offline(`${file} c/*`)).toEqual(await node.run('export c/*'));
   });
 });
 

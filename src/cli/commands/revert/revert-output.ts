@@ -43,7 +43,8 @@ export async function printExplanation(
   await printNote(run, formatDestination(reversal.destination, run.options.to));
   const omissions = skipped.map((one) => ({
     message: formatSkippedKey(one),
-    hint: one === skipped.at(-1) ? skippedKeysHint(skipped) : undefined,
+    hint:
+      one === skipped.at(-1) ? skippedKeysHint(skipped, reversal.destination.isBackup) : undefined,
   }));
   // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
   for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
