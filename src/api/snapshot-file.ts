@@ -21,7 +21,15 @@ import { StrictReader } from './strict-reader.ts';
 
 /** Magic bytes of the internal snapshots in a data directory, which use a different format from backups. */
 const internalSnapshotMagic = 'MOKVSNAP';
-const gzipMagic = '\x1f\x8b';
+
+/** How backups are often stored: the first bytes, what they mean, and the command that undoes it. */
+const wrappers = [
+  ['\x1f\x8b', 'compressed with gzip', 'gunzip -c'],
+  ['(\xb5/\xfd', 'compressed with zstd', 'zstd -dc'],
+  ['\xfd7zXZ', 'compressed with xz', 'xz -dc'],
+  ['age-encryption.org/', 'encrypted with age', 'age -d -i KEY'],
+  ['-----BEGIN AGE ', 'encrypted with age', 'age -d -i KEY'],
+] as const;
 
 const limits = {
   digestBytes: 32,
@@ -231,10 +239,19 @@ export function checkMagic(head: Buffer, name: string): void {
   if (head.subarray(0, magic.length).equals(Buffer.from(magic))) return;
   if (head.subarray(0, internalSnapshotMagic.length).equals(Buffer.from(internalSnapshotMagic)))
     throw internalSnapshotError(name);
-  if (head.toString('latin1', 0, gzipMagic.length) === gzipMagic) throw compressedError(name);
+  const [, how, command] =
+    wrappers.find(([start]) => head.toString('latin1', 0, start.length) === start) ?? [];
+  if (how !== undefined) {
+    throw new MokvError('INVALID_ARGUMENT', `${name} is ${how}`, {
+      hint: `pass <(${command} FILE) instead, or pipe that command to -`,
+    });
+  }
   rejectEtcdDatabase(head, { name, code: 'INVALID_ARGUMENT' });
   throw new MokvError('INVALID_ARGUMENT', `${name} is not a mokv snapshot`, {
-    hint: "create a snapshot with 'mokv snapshot save FILE'",
+    hint:
+      head.length === 0
+        ? 'it is empty; check the command that wrote it'
+        : "create a snapshot with 'mokv snapshot save FILE'",
   });
 }
 
@@ -376,12 +393,6 @@ function internalSnapshotError(path: string): MokvError {
   const message = `${path} is an internal file from a node's data directory, not a backup`;
   return new MokvError('INVALID_ARGUMENT', message, {
     hint: "check the directory with 'mokv data info --data-dir DIR', or back it up with 'mokv data save FILE --data-dir DIR'",
-  });
-}
-
-function compressedError(name: string): MokvError {
-  return new MokvError('INVALID_ARGUMENT', `${name} is compressed with gzip`, {
-    hint: "decompress it first, as in 'gunzip -c FILE | mokv snapshot verify -'",
   });
 }
 

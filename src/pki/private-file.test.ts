@@ -79,3 +79,9 @@ describe('makePrivateDirectory', () => {
     });
   });
 });
+
+it('lets several commands create the same directory and its parents at once', async () => {
+  const path = join(directory, 'new', 'config', 'mokv');
+  await Promise.all([1, 2, 3].map(() => makePrivateDirectory(path)));
+  expect((await stat(path)).isDirectory()).toBe(true);
+});

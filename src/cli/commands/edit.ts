@@ -7,6 +7,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
+import { rethrowTemporaryError } from '../../shared/files/temporary-directory.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -49,11 +50,13 @@ export const command = defineCommand({
 /** Opens a copy of the value in an editor and saves it with compare-and-swap. */
 async function editKey(run: Run, key: string): Promise<void> {
   const before = await readOriginal(run, key);
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-')).catch(
+    rethrowTemporaryError(tmpdir()),
+  );
   const path = join(directory, fileNameOf(key));
   let isKept = false;
   try {
-    await writeFile(path, before.value, { mode: 0o600 });
+    await writeFile(path, before.value, { mode: 0o600 }).catch(rethrowTemporaryError(path));
     await editFile(run, path);
     const { bytes: saved } = await readSmallFile(path).catch((error: unknown) => {
       isKept = !isMissingFile(error);

@@ -3,7 +3,10 @@ import { join, resolve } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError } from '../../shared/files/file-error.ts';
 import { cloneOrCopy } from '../../shared/files/replace-files.ts';
-import { createTemporaryDirectory } from '../../shared/files/temporary-directory.ts';
+import {
+  createTemporaryDirectory,
+  rethrowTemporaryError,
+} from '../../shared/files/temporary-directory.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { exists } from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
@@ -91,8 +94,10 @@ async function copyDatabase(log: string, copy: string): Promise<void> {
   else if (denial !== 'ENOENT' && (await isLocked(lock))) throw inUseError(log);
   for (const name of await readdir(log)) {
     if (/^(CURRENT|MANIFEST-\d+|\d+\.(log|ldb))$/.test(name))
-      await cloneOrCopy(join(log, name), join(copy, name)).catch(
-        rethrowFileError(`copy ${join(log, name)} to`, copy),
+      await cloneOrCopy(join(log, name), join(copy, name)).catch((error: unknown) =>
+        errnoCodeOf(error) === 'ENOSPC'
+          ? rethrowTemporaryError(copy)(error)
+          : rethrowFileError(`copy ${join(log, name)} to`, copy)(error),
       );
   }
 }

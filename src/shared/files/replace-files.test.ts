@@ -61,7 +61,12 @@ it('does not replace a special file', async () => {
   const path = join(directory, 'pipe');
   execFileSync('mkfifo', [path]);
   await expect(replaceFiles({ path, content: 'new' })).rejects.toThrow('a device, pipe or socket');
-  expect((await stat(path)).isFIFO()).toBe(true);
+  const link = join(directory, 'link');
+  await promises.symlink(path, link);
+  await expect(replaceFiles({ path: link, content: 'new' })).rejects.toThrow(
+    'a device, pipe or socket',
+  );
+  expect((await stat(link)).isFIFO()).toBe(true);
 });
 
 describe('without hard links', () => {

@@ -9,9 +9,11 @@ import {
   readdir,
   rename,
   rm,
+  stat,
 } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../errors.ts';
+import { sha256Of } from '../sha256.ts';
 import { errnoCodeOf, rethrowFileError, toFileError } from './file-error.ts';
 
 export const privateMode = 0o600;
@@ -64,8 +66,10 @@ export async function replaceFiles(...files: readonly Replacement[]): Promise<vo
 }
 
 async function rejectSpecialFile(path: string): Promise<void> {
-  const found = await lstat(path).catch(() => undefined);
-  if (found === undefined || found.isFile() || found.isSymbolicLink()) return;
+  // Follow links, such as those in /dev/disk. One to a directory can be replaced like one to a file.
+  const found = await stat(path).catch(() => undefined);
+  if (found === undefined || found.isFile()) return;
+  if (found.isDirectory() && (await lstat(path)).isSymbolicLink()) return;
   const kind = found.isDirectory() ? 'a directory' : 'a device, pipe or socket';
   throw new MokvError('CONFIG', `cannot write ${path}: it is ${kind}`, {
     hint: 'use the path of a regular file',
@@ -115,7 +119,13 @@ export async function syncDirectory(path: string): Promise<void> {
 
 function temporaryPath({ path, suffix }: Replacement): string {
   if (suffix !== undefined) return `${path}${suffix}`;
-  return join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}.tmp`);
+  return join(dirname(path), `${temporaryPrefix(path)}${randomBytes(8).toString('hex')}.tmp`);
+}
+
+/** A name has at most 255 bytes, so a long one is replaced by its hash. */
+function temporaryPrefix(path: string): string {
+  const name = basename(path);
+  return `.${Buffer.byteLength(name) > 200 ? sha256Of(name) : name}.`;
 }
 
 /**
@@ -123,7 +133,7 @@ function temporaryPath({ path, suffix }: Replacement): string {
  * writes that are in progress fail.
  */
 export async function cancelWrites(path: string, own?: string): Promise<void> {
-  const prefix = `.${basename(path)}.`;
+  const prefix = temporaryPrefix(path);
   for (const name of await readdir(dirname(path))) {
     const other = join(dirname(path), name);
     if (other !== own && name.startsWith(prefix) && /^\w+\.tmp$/.test(name.slice(prefix.length)))

@@ -1,4 +1,4 @@
-import { open, realpath, stat } from 'node:fs/promises';
+import { constants, lstat, open, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { race } from '../async/abort.ts';
 import { MokvError } from '../errors.ts';
@@ -40,10 +40,35 @@ export async function writeStream<Result>(
     if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
     return io;
   };
+  await rejectOwnDescriptor(path);
   const stream = await interruptible(open(path, 'a', privateMode));
   try {
     return await fill((data) => interruptible(stream.writeFile(data)));
   } finally {
     await race(stream.close(), signal);
+  }
+}
+
+/**
+ * Without a redirection, as after sudo, /dev/fd/N may be one of Node.js's own descriptors. Linux would open that anew
+ * for writing, and the output would be lost. Those are read-only, or pipes whose other end this process reads.
+ */
+async function rejectOwnDescriptor(path: string): Promise<void> {
+  const descriptor = await descriptorOf(path);
+  if (descriptor === undefined || process.platform !== 'linux') return;
+  const targetOf = (name: string) => readlink(`/dev/fd/${name}`).catch(() => undefined);
+  const target = await targetOf(descriptor);
+  for (const name of target?.startsWith('pipe:') ? await readdir('/dev/fd') : [descriptor]) {
+    // The link's mode shows how the descriptor was opened.
+    const link = await lstat(`/dev/fd/${name}`).catch(() => undefined);
+    if (link === undefined || link.mode & constants.S_IWUSR || (await targetOf(name)) !== target)
+      continue;
+    throw new MokvError(
+      'USAGE',
+      `cannot write ${path}: no file or pipe was passed as that descriptor`,
+      {
+        hint: `redirect it, as in '${descriptor}>FILE'; sudo closes descriptors, so use - there`,
+      },
+    );
   }
 }

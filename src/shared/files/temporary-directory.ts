@@ -10,7 +10,7 @@ import {
 } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withHint } from '../errors.ts';
+import { MokvError, withHint } from '../errors.ts';
 import { errnoCodeOf, toFileError } from './file-error.ts';
 import { readSmallText } from './small-file.ts';
 
@@ -29,10 +29,7 @@ export async function createTemporaryDirectory(prefix: Prefix): Promise<string> 
   const denial = await access(tmpdir(), constants.W_OK).catch(errnoCodeOf);
   const parent = denial === 'EROFS' ? '/dev/shm' : tmpdir();
   await removeAbandoned(parent, scope);
-  const path = await mkdtemp(join(parent, prefix)).catch((error: unknown) => {
-    const failure = toFileError(error, 'create a directory in', parent);
-    throw withHint(failure, 'set TMPDIR to a writable directory');
-  });
+  const path = await mkdtemp(join(parent, prefix)).catch(rethrowTemporaryError(parent));
   // Ignore a full disk, so that the caller reports it and removes the directory.
   await writeFile(join(path, ownerFile), `${process.pid} ${scope}`).catch(() => undefined);
   return path;
@@ -75,4 +72,15 @@ function hasExited(pid: number): boolean {
   } catch (error) {
     return errnoCodeOf(error) === 'ESRCH';
   }
+}
+
+/** Returns a handler for a failed write to a temporary file or directory, which names the variable to change. */
+export function rethrowTemporaryError(path: string): (error: unknown) => never {
+  return (error) => {
+    if (error instanceof MokvError) throw error;
+    throw withHint(
+      toFileError(error, 'write to', path),
+      'set TMPDIR to a writable directory with enough space',
+    );
+  };
 }

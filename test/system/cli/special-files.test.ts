@@ -55,6 +55,19 @@ it('issues an access file into a pipe, with a CA from a pipe', async () => {
   expect(stdout, stderr).toContain('piped');
 });
 
+it('saves to no descriptor that it was not given', async () => {
+  const { stdout, stderr } = await shell(
+    'for fd in 4 5 6 7 8 9; do mokv snapshot save /dev/fd/$fd || echo failed; done',
+  );
+  expect(stdout).toBe('failed\n'.repeat(6));
+  expect(stderr).toContain('no file or pipe was passed as that descriptor');
+});
+
+it('names TMPDIR if an editor has nowhere to work', async () => {
+  const { stderr } = await shell('TMPDIR=missing EDITOR=true mokv edit key');
+  expect(stderr).toContain('hint: set TMPDIR');
+});
+
 it.runIf(isRecentNode)('exits on a signal while it waits for a pipe', async () => {
   const pipe = join(home, 'pipe');
   execFileSync('mkfifo', [pipe]);
@@ -103,6 +116,17 @@ describe('once the node has been killed', () => {
     const save = 'TMPDIR=mount mokv data save - --data-dir mount | mokv snapshot verify -';
     expect(await shell(`${readOnly}; ${save}`, ownMounts)).toMatchObject({ code: 0, stderr: '' });
   });
+
+  it.runIf(hasMounts)(
+    'names a read-only volume as the reason that it cannot be written',
+    async () => {
+      const commands = ['recover -y --data-dir mount', 'restore backup --data-dir mount/new'];
+      for (const command of commands) {
+        const { stderr } = await shell(`${readOnly}; mokv data ${command}`, ownMounts);
+        expect(stderr).toMatch(/^mokv: .*read-only/);
+      }
+    },
+  );
 
   it('keeps it from starting while its data is being read', async () => {
     await readStorage(join(home, 'data'), 'n1', () =>

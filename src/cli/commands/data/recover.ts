@@ -5,6 +5,7 @@ import {
   recover,
   toRecoverable,
 } from '../../../node/start/offline/recover-data.ts';
+import { checkDirectory } from '../../../node/storage/check-access.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -55,6 +56,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   requireConfirmable(run, 'creating a new cluster from this node');
   const { config } = await resolveLocation(run);
   const data = await loadData(run).then(toRecoverable);
+  await checkDirectory(data.dataDir);
   const node = {
     address: formatHostPort(config.advertised.rpc),
     holdsVersion: config.holdsVersion,

@@ -7,6 +7,7 @@ import {
 import { encodeOrigin, type SnapshotOrigin } from '../../../api/snapshot-head.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { followLinks } from '../../../shared/files/follow-links.ts';
 import { isStdout, isStream, writeStream } from '../../../shared/files/stream-file.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
@@ -44,8 +45,10 @@ export async function saveParts(
       hint: 'choose another name, or pass --force to overwrite it',
     });
   }
+  // A dangling link may lead to a volume that is not mounted, so it must not become the backup.
+  const path = existsSync(file) ? file : await followLinks(file);
   const { origin, fileBytes } = await (isFile
-    ? saveWithProgress(run, source, (pieces) => writeSnapshotFile(file, pieces), true)
+    ? saveWithProgress(run, source, (pieces) => writeSnapshotFile(path, pieces), true)
     : writeStream(file, run.signal, (put) => saveToStream(run, source, put)));
   const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
   const record = { file, ...encodeOrigin(origin), file_bytes: fileBytes };

@@ -1,5 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import {
+  mkdtemp,
+  readdir,
+  readFile,
+  readlink,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -84,6 +93,14 @@ it('overwrites a file only with --force', async () => {
   expect((await readFile(file, 'utf8')).startsWith('mokv snapshot 1\n')).toBe(true);
 });
 
+it('saves to the target of a dangling link, and under a long name', async () => {
+  const [link, target] = [join(dir, 'link'), join(dir, 'x'.repeat(250))];
+  await symlink(target, link);
+  expect(await mokv(`snapshot save ${link}`)).toMatchObject({ exit: 0 });
+  expect(await readlink(link)).toBe(target);
+  expect(await mokv(`snapshot verify ${target}`)).toMatchObject({ exit: 0 });
+});
+
 it('supports pipes, but does not write to a terminal', async () => {
   const saved = await mokv('snapshot save -');
   const stdin = Buffer.from(saved.stdout, 'latin1');
@@ -120,6 +137,8 @@ it('explains a truncated or compressed backup on stdin', async () => {
   const compressed = await mokv('snapshot verify -', { stdin: gzipSync(bytes) });
   expect(compressed.exit).toBe(2);
   expect(compressed.stderr).toMatch(/^mokv: stdin is compressed with gzip\nhint: .*gunzip -c/);
+  const encrypted = await mokv('snapshot verify -', { stdin: 'age-encryption.org/v1\n' });
+  expect(encrypted.stderr).toMatch(/^mokv: stdin is encrypted with age\nhint: .*age -d/);
 });
 
 it('restores after confirming the number of keys to replace', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { rethrowFileError, toFileError } from '../../../shared/files/file-error.ts';
+import { toFileError } from '../../../shared/files/file-error.ts';
 import {
   documentCharsMax,
   type Input,
@@ -12,7 +12,10 @@ import {
   readLineBatches,
   readText,
 } from '../../../shared/files/input.ts';
-import { createTemporaryDirectory } from '../../../shared/files/temporary-directory.ts';
+import {
+  createTemporaryDirectory,
+  rethrowTemporaryError,
+} from '../../../shared/files/temporary-directory.ts';
 import { decodeText } from '../../../shared/formats/text.ts';
 import { checkText } from '../../../shared/keys/check-key.ts';
 import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
@@ -230,7 +233,7 @@ export async function withSpooledInput<Result>(
   const path = join(directory, 'data');
   try {
     const chunks = withHeadChecked(openInput(context, file).chunks, checkHead);
-    await writeFile(path, chunks, { mode: 0o600 }).catch(rethrowFileError('write', path));
+    await writeFile(path, chunks, { mode: 0o600 }).catch(rethrowTemporaryError(path));
     return await use(path);
   } finally {
     await rm(directory, { recursive: true });

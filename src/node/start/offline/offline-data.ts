@@ -92,7 +92,7 @@ function rethrowInUse(dir: string): (error: unknown) => never {
   return (error) => {
     if (!isInUseError(error)) throw error;
     throw new MokvError('CONFIG', `${dir} is in use by a running node`, {
-      hint: "stop the node first, or query it with 'mokv status' or 'mokv snapshot save'",
+      hint: "stop the node first, or query it with 'mokv status' or 'mokv snapshot save'; another 'mokv data' command also locks the directory",
       cause: error,
     });
   };

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions, newClusterId } from '../../../shared/cluster/cluster-identity.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { MokvError, withHint } from '../../../shared/errors.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -12,6 +12,7 @@ import type { StateView } from '../../kv/store-state.ts';
 import { noSubjects, withRestoredAccess } from '../../kv/subjects.ts';
 import { markRestored } from '../../membership/restored-node.ts';
 import { accessToRestore } from '../../server/administration/backup-reader.ts';
+import { checkDirectory } from '../../storage/check-access.ts';
 import { exists, prepareDirectoryLikeParent } from '../../storage/directory.ts';
 import { diskError } from '../../storage/disk-error.ts';
 import { rejectForeignData } from '../../storage/node-file.ts';
@@ -86,6 +87,7 @@ export async function restoreData(
   plan: Recovery,
   file: string,
 ): Promise<void> {
+  await checkDirectory(dataDir);
   await prepareDirectoryLikeParent(dataDir).catch((error: unknown) => {
     throw diskError(dataDir, error);
   });
@@ -96,7 +98,11 @@ export async function restoreData(
       await writeCluster(storage, plan);
     } catch (error) {
       for (const part of dataParts) await rm(join(dataDir, part), { recursive: true, force: true });
-      throw diskError(dataDir, error);
+      // The usual hint is to start the node, which would create an empty cluster.
+      throw withHint(
+        diskError(dataDir, error),
+        'nothing was restored; fix the cause, then run the command again',
+      );
     }
     await writeOfflineAuditRecord(dataDir, {
       node: nodeName,
