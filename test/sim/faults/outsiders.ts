@@ -178,6 +178,8 @@ class OutsiderObserver implements Observer {
     if (this.#kind !== 'copy' || message.type !== 'appendEntries') return;
     const { heartbeat, prevLogIndex, entries, leaderCommit, rpcId } = message;
     if (heartbeat || prevLogIndex + entries.length > leaderCommit) this.#countable.add(rpcId);
+    // IDs start over when the clone restarts.
+    else this.#countable.delete(rpcId);
   }
 
   outputTaken({ machine }: RunningProcess, { committed, events }: Output): void {
