@@ -178,6 +178,10 @@ describe('the policy and gossip keys of a managed cluster', () => {
   });
 
   it('edits the files without a quorum, and says so', async () => {
+    // A node that has met no member keeps its query queued, and would deliver the key once they are back.
+    await eventually(async () =>
+      (await mustRun(n1, 'gossip members')).match(/^n[23].*alive/gm),
+    ).toHaveLength(2);
     await Promise.all([n2.end('SIGKILL'), n3.end('SIGKILL')]);
     await until('the quorum to be lost', async () => !(await n1.isReady()) || undefined);
     const set = await run(
