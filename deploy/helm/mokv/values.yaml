@@ -11,7 +11,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Keeps the cluster version, so that you can go back to the previous image. Set it in the upgrade that changes the image.
+# Keeps the cluster version, so that you can go back to the previous image. Set it when you change the image.
 holdVersion: false
 
 # Memory request and limit per node, in Mi or Gi (minimum 512Mi). The node derives its internal limits from this value.

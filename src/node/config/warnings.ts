@@ -18,7 +18,7 @@ export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): read
   return [warning, `insecure: ${rpc} (and gossip on ${gossip}) is exposed to other machines`];
 }
 
-/** One-line warnings for new settings that would block a rollback under hold-version, or are forgotten because of it. */
+/** One-line warnings for new settings that would block a rollback under hold-version, or are not remembered. */
 export function holdWarnings({ config, sources }: LoadedConfig): readonly string[] {
   const { holdsVersion, managed } = config;
   return configKeyNames.flatMap((key) => {

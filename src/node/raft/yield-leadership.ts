@@ -24,8 +24,8 @@ const limits = {
   /** A disk is slow once its consecutive slow writes add up to this many election timeouts. */
   slowDiskTimeouts: 5,
   /**
-   * Cooldown, in election timeouts, after stepping down because of stalled replication. Until it ends, the node ranks as
-   * unfit to lead, and does not step down for that reason again if it is re-elected.
+   * Cooldown, in election timeouts, after stepping down because of stalled replication. Until it ends, the node ranks
+   * as unfit to lead, and does not step down for that reason again if it is re-elected.
    */
   retryTimeouts: 20,
 } as const;

@@ -7,7 +7,8 @@ export type LogDatabase = LevelDatabase;
 
 /**
  * Opens and locks the LevelDB at `path`. Use `createIfMissing` only for a path that has never held a log, or a corrupt
- * log could be silently replaced with an empty one. With `copy`, it opens that directory instead, but errors name `path`.
+ * log could be silently replaced with an empty one. With `copy`, it opens that directory instead, but errors name
+ * `path`.
  */
 export async function openLogDatabase(
   path: string,

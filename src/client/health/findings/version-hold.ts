@@ -13,7 +13,7 @@ export interface VersionHold {
   readonly release: string;
 }
 
-/** Whether the node supports more than its cluster's version. The first one is also that of every new cluster. */
+/** Whether the node supports more than its cluster's version. Excludes version 1, at which new clusters start. */
 export function canRaiseVersion({
   clusterVersion,
   clusterVersionMax,
@@ -21,7 +21,7 @@ export function canRaiseVersion({
   return clusterVersion > clusterVersions.first && clusterVersion < (clusterVersionMax ?? 0);
 }
 
-/** Returns undefined if nothing but an older release keeps the version. The leader answers for members that are down. */
+/** Returns undefined if no member holds the version. The leader answers for members that are down. */
 export function versionHoldOf(view: ClusterView): VersionHold | undefined {
   const { status, nodes } = view;
   const ids = status.servers.map(({ id }) => id ?? '');
