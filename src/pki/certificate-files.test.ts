@@ -1,5 +1,7 @@
+import { promises } from 'node:fs';
 import { copyFile, readFile } from 'node:fs/promises';
-import { expect, it } from 'vitest';
+import { syncBuiltinESMExports } from 'node:module';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { managedHomeForEachTest } from '../../test/support/managed-home.ts';
 import { writeCertificateAndKey } from './certificate-files.ts';
 
@@ -34,4 +36,21 @@ it('recovers the old pair after a crash between the two renames, even if the nex
   expect(await readPair()).toEqual(before);
   await replacePair('certificate');
   expect([await readPair(), await readPair('.old')]).toEqual([['certificate', 'key'], before]);
+});
+
+it('leaves a matching pair if another writer gets between its two renames', async () => {
+  await home.start();
+  const { rename } = promises;
+  const other = { keyPem: 'other key', certificatePem: 'other certificate' };
+  const spy = vi.spyOn(promises, 'rename').mockImplementationOnce(async (from, to) => {
+    await rename(from, to);
+    await writeCertificateAndKey({ directory: home.path(''), base: 'peer' }, other, 'replace');
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  await replacePair('certificate');
+  expect(await readPair()).toEqual(['certificate', 'key']);
 });

@@ -8,6 +8,8 @@ import { type PemBlock, parseKeyPair, parsePem } from '../shared/formats/pem.ts'
 import { type CertificateWithKey, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, toReplacement } from './private-file.ts';
 
+const limits = { rewritesMax: 20 } as const;
+
 /** Location of `<base>.pem` and `<base>-key.pem`, following Go mökv's naming. */
 export interface CertificateLocation {
   readonly directory: string;
@@ -58,6 +60,15 @@ export async function writeCertificateAndKey(
   // Replace a lone certificate first, so that a crash cannot leave what looks like a complete pair.
   if ((await isPresent(certificate)) && !(await isPresent(key))) files.reverse();
   await replaceFiles(...files);
+  // Whoever renames last sees whether another process got between its two renames.
+  const isMixed = async (): Promise<boolean> =>
+    (`${await readBytes(key)}` === pair.keyPem) !==
+    (`${await readBytes(certificate)}` === pair.certificatePem);
+  for (let attempt = 1; await isMixed(); attempt += 1) {
+    if (attempt > limits.rewritesMax)
+      throw new MokvError('CONFIG', `another process keeps changing ${certificate}`);
+    await replaceFiles(...files);
+  }
   return [key, certificate];
 }
 
