@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { readlink } from 'node:fs/promises';
 import {
   encodeSnapshotFile,
   type SnapshotParts,
@@ -7,13 +8,12 @@ import {
 import { encodeOrigin, type SnapshotOrigin } from '../../../api/snapshot-head.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
-import { followLinks } from '../../../shared/files/follow-links.ts';
 import { isStdout, isStream, writeStream } from '../../../shared/files/stream-file.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
-import { printResult, write } from '../../framework/output/output.ts';
+import { printResult, printWarning, write } from '../../framework/output/output.ts';
 import { createProgress, type Progress } from '../../framework/output/progress.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 
@@ -45,14 +45,19 @@ export async function saveParts(
       hint: 'choose another name, or pass --force to overwrite it',
     });
   }
-  // A dangling link may lead to a volume that is not mounted, so it must not become the backup.
-  const path = existsSync(file) ? file : await followLinks(file);
+  const lostTarget = existsSync(file) ? undefined : await readlink(file).catch(() => undefined);
   const { origin, fileBytes } = await (isFile
-    ? saveWithProgress(run, source, (pieces) => writeSnapshotFile(path, pieces), true)
+    ? saveWithProgress(run, source, (pieces) => writeSnapshotFile(file, pieces), true)
     : writeStream(file, run.signal, (put) => saveToStream(run, source, put)));
   const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
   const record = { file, ...encodeOrigin(origin), file_bytes: fileBytes };
   await printResult(run, { lines: [line], record });
+  if (lostTarget === undefined) return;
+  await printWarning(
+    run,
+    `${file} was a link to ${lostTarget}, which does not exist, so the backup replaced the link`,
+    'check that its volume is mounted',
+  );
 }
 
 async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void> {

@@ -1,14 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import {
-  mkdtemp,
-  readdir,
-  readFile,
-  readlink,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -93,12 +84,20 @@ it('overwrites a file only with --force', async () => {
   expect((await readFile(file, 'utf8')).startsWith('mokv snapshot 1\n')).toBe(true);
 });
 
-it('saves to the target of a dangling link, and under a long name', async () => {
-  const [link, target] = [join(dir, 'link'), join(dir, 'x'.repeat(250))];
-  await symlink(target, link);
-  expect(await mokv(`snapshot save ${link}`)).toMatchObject({ exit: 0 });
-  expect(await readlink(link)).toBe(target);
-  expect(await mokv(`snapshot verify ${target}`)).toMatchObject({ exit: 0 });
+it('saves under a long name', async () => {
+  const file = join(dir, 'x'.repeat(250));
+  expect(await mokv(`snapshot save ${file}`)).toMatchObject({ exit: 0 });
+  expect(await mokv(`snapshot verify ${file}`)).toMatchObject({ exit: 0 });
+});
+
+it('replaces a dangling link as earlier releases do, but warns', async () => {
+  const link = join(dir, 'link');
+  await symlink(join(dir, 'unmounted', 'x'), link);
+  expect(await mokv(`snapshot save ${link}`)).toMatchObject({
+    exit: 0,
+    stderr: expect.stringMatching(/was a link to .*unmounted/),
+  });
+  expect(await mokv(`snapshot verify ${link}`)).toMatchObject({ exit: 0 });
 });
 
 it('supports pipes, but does not write to a terminal', async () => {
