@@ -87,6 +87,12 @@ describe.runIf(hasMounts)('on other file systems', () => {
     expect(stdout).not.toContain('late');
   });
 
+  it('writes an access file to a disk that has just enough space', async () => {
+    const add = 'mokv user add tight --read a/ --out mount/tight.mokv';
+    const result = await shell(`mount -t tmpfs -o size=4k none mount; ${add}`, ownMounts);
+    expect(result.code, result.stderr).toBe(0);
+  });
+
   it('explains that a mounted file cannot be replaced', async () => {
     const { stderr } = await shell(
       'echo old | tee host > file; mount --bind host file; mokv snapshot save file --force',

@@ -26,8 +26,8 @@ import { type FilePlan, isLocalOnly, planFile } from './plan-file.ts';
 import { expiryText, printWarnings } from './subject-output.ts';
 
 const limits = {
-  /** Disk space to reserve. An access file has about 2 KiB, and more with several CAs. */
-  reservedBytes: 16 * 1024,
+  /** Disk space to reserve: one block. An access file has about 2 KiB, so more could reject a disk that has room. */
+  reservedBytes: 4096,
 } as const;
 
 export function tokenRequest(user: string, { ttl = parseTtl('30d'), note = '' }: FileOptions) {
