@@ -65,12 +65,8 @@ function buildDirectoryGraph(imports: readonly Import[]): DirectoryGraph {
   return graph;
 }
 
-/** The REPL is a layer between the CLI's framework and its commands, so it counts as their sibling. */
 function directoriesOf(path: string): string[] {
-  return path
-    .replace(/^repl\//, 'cli/repl/')
-    .split('/')
-    .slice(0, -1);
+  return path.split('/').slice(0, -1);
 }
 
 /** Finds the shortest cycle through each directory, then removes that directory to avoid duplicate reports. */

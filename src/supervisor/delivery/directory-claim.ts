@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findProcess } from '../../shared/process/process-table.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { sha256Of } from '../../shared/sha256.ts';
-import { findProcess } from '../process/process-table.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { dispositionOf, findProcess } from '../../shared/process/process-table.ts';
 import { type InterceptedSignal, interceptSignal } from './intercept-signal.ts';
 import { isUnderNohup } from './nohup.ts';
-import { dispositionOf, findProcess } from './process-table.ts';
 import { SignalObserver } from './signal-observer.ts';
 import { Program, type ProgramOptions, type Supervision } from './supervised-program.ts';
 import { Watchdog } from './watchdog.ts';

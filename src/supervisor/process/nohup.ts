@@ -2,7 +2,7 @@ import { fstatSync, readSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { readVariable } from '../../client/contexts/connection-environment.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { dispositionOf, findProcess } from './process-table.ts';
+import { dispositionOf, findProcess } from '../../shared/process/process-table.ts';
 
 /**
  * Detects whether mokv was started with SIGHUP ignored. Node resets the disposition at startup, so this relies on

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { within } from '../../shared/async/within.ts';
+import { findProcess, type ProcessInfo } from '../../shared/process/process-table.ts';
 import { HelperShell } from './helper-shell.ts';
-import { findProcess, type ProcessInfo } from './process-table.ts';
 
 const limits = {
   /**

@@ -1,8 +1,8 @@
 import { onAbort } from '../../shared/async/abort.ts';
 import { childEnvironment } from '../../shared/child-environment.ts';
+import { findProcess, nameOf, type ProcessInfo } from '../../shared/process/process-table.ts';
+import { markEnvironment, ProcessTree } from '../../shared/process/process-tree.ts';
 import { formatTtl } from '../../shared/text/quantity.ts';
-import { findProcess, nameOf, type ProcessInfo } from './process-table.ts';
-import { markEnvironment, ProcessTree } from './process-tree.ts';
 import { type Child, type ChildOptions, signalOf, startChild } from './run-child.ts';
 import type { SignalObserver } from './signal-observer.ts';
 import type { Watchdog } from './watchdog.ts';

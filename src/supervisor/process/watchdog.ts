@@ -1,7 +1,7 @@
 import { isSea } from 'node:sea';
 import { childEnvironment } from '../../shared/child-environment.ts';
+import type { TreeRoot } from '../../shared/process/process-tree.ts';
 import { HelperShell } from './helper-shell.ts';
-import type { TreeRoot } from './process-tree.ts';
 
 export interface GuardedTree extends TreeRoot {
   readonly graceMs: number;

@@ -8,7 +8,7 @@ import { currentProgram, NodeProcess } from '../../support/processes/mokv-proces
 /** Code that would slow down the start of every script's commands, by the start of its path. */
 const heavyCode = {
   server: ['src/node/', 'src/pki/', 'node_modules/casbin/', 'node_modules/@grpc/'],
-  dashboard: ['src/tui/', 'src/repl/', 'node_modules/ink/', 'node_modules/react/'],
+  dashboard: ['src/tui/', 'src/cli/repl/', 'node_modules/ink/', 'node_modules/react/'],
   parser: ['src/trees/', 'node_modules/yaml/', 'node_modules/zod/', 'node_modules/liquidjs/'],
 };
 

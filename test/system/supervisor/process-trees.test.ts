@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/client/connect.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
-import { findProcess, listProcesses } from '../../../src/supervisor/process/process-table.ts';
+import { findProcess, listProcesses } from '../../../src/shared/process/process-table.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { canRun, hasProgram } from '../../support/prerequisites.ts';
 import { compileCache, currentProgram, NodeProcess } from '../../support/processes/mokv-process.ts';

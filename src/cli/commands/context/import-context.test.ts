@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/support/cli/command-run.ts';
 import { formatAccess } from '../../../client/contexts/access-file.ts';
-import { History } from '../../../repl/editor/history.ts';
 import type { Environment } from '../../framework/environment.ts';
+import { History } from '../../repl/editor/history.ts';
 
 const secret = '7'.repeat(64);
 const token = `mokv_0123456789ab_${secret}`;

@@ -5,7 +5,6 @@ import { InvalidArgumentError } from 'commander';
 import { readCredentials } from '../../../client/connection/credentials.ts';
 import { KvClient } from '../../../client/kv-client.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
-import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import {
@@ -25,6 +24,7 @@ import { ReportedExit } from '../../framework/exit-codes.ts';
 import { printData, write } from '../../framework/output/output.ts';
 import { withStatusLine } from '../../framework/output/progress.ts';
 import { replTraits } from '../../framework/traits.ts';
+import { environmentFor } from '../../repl/session/shell-environment.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';
 import { rootFilesIn } from '../shared/nodes/root-files.ts';
 import { endpointsOf, formatExports, registerCluster, unregisterCluster } from './connection.ts';

@@ -1,11 +1,11 @@
-import { runShell } from '../../../repl/run-repl.ts';
-import { shellEnvironment } from '../../../repl/session/shell-environment.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Words } from '../../framework/arguments/split-words.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { ReportedExit } from '../../framework/exit-codes.ts';
 import { replTraits } from '../../framework/traits.ts';
+import { runShell } from '../../repl/run-repl.ts';
+import { shellEnvironment } from '../../repl/session/shell-environment.ts';
 
 const flags = [
   flag('-c, --commands <text>', 'run these semicolon-separated commands and exit'),

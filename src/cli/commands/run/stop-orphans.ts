@@ -1,4 +1,4 @@
-import { ProcessTree } from '../../../supervisor/process/process-tree.ts';
+import { ProcessTree } from '../../../shared/process/process-tree.ts';
 import type { GuardedTree } from '../../../supervisor/process/watchdog.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { defineCommand } from '../../framework/command-context.ts';

@@ -1,5 +1,4 @@
 import { isIncompatible } from '../../../client/connection/connection-failure.ts';
-import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -10,6 +9,7 @@ import {
   withOptions,
 } from '../../framework/command-context.ts';
 import { printNote } from '../../framework/output/output.ts';
+import { environmentFor } from '../../repl/session/shell-environment.ts';
 import type { NodeFlags } from '../shared/nodes/child-node.ts';
 import { runEmbeddedNode } from '../shared/nodes/embedded-node.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';

@@ -1,4 +1,3 @@
-import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { kebabCase } from '../../../shared/text/kebab-case.ts';
@@ -6,6 +5,7 @@ import { quoteOrPlaceholder, shellWord } from '../../../shared/text/shell-word.t
 import { connectionSettings, withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { writeLines } from '../../framework/output/output.ts';
+import { environmentFor } from '../../repl/session/shell-environment.ts';
 
 /** A revision that overwrote a key, or some keys with a prefix. */
 type Overwrite = { readonly revision: number } & ({ key: string } | { prefix: string });

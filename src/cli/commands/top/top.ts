@@ -1,7 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import { unreachableHint } from '../../../client/connection/connection-failure.ts';
 import { devSource, resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { shellEnvironment } from '../../../repl/session/shell-environment.ts';
 import { LinkedAbortController, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { readClocks } from '../../../shared/time/steady-time.ts';
@@ -27,6 +26,7 @@ import { defineCommand, type OutputOptions, type Run } from '../../framework/com
 import type { Environment } from '../../framework/environment.ts';
 import { colorLevel } from '../../framework/output/color.ts';
 import { isJson, write } from '../../framework/output/output.ts';
+import { shellEnvironment } from '../../repl/session/shell-environment.ts';
 import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
@@ -209,7 +209,7 @@ async function showScreen(
 ): Promise<void> {
   const [{ runScreen }, { openCommandShell }] = await Promise.all([
     import('../../../tui/run-screen.tsx'),
-    import('../../../repl/dashboard-shell.ts'),
+    import('../../repl/dashboard-shell.ts'),
   ]);
   const environment = await shellEnvironment(run.environment, run.options);
   const shell = await openCommandShell({ ...run, environment, signal });

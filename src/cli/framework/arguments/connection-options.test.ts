@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../../test/support/cli/command-run.ts';
 import { FakeServer } from '../../../../test/support/server/fake-server.ts';
-import { environmentFor } from '../../../repl/session/shell-environment.ts';
+import { environmentFor } from '../../repl/session/shell-environment.ts';
 import { type Environment, readEnvironment } from '../environment.ts';
 
 let home: string;

@@ -9,7 +9,7 @@ import {
   markEnvironment,
   ProcessTree,
   type TreeMark,
-} from '../../../supervisor/process/process-tree.ts';
+} from '../../../shared/process/process-tree.ts';
 
 const limits = {
   /** Number of trailing output characters included in a failure message. */

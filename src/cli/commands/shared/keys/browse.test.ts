@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
 import { commandContext } from '../../../../../test/support/cli/command-run.ts';
-import { openCommandShell } from '../../../../repl/dashboard-shell.ts';
 import type { CommandShell, LineTerminal } from '../../../../terminal/command-shell.ts';
 import { textOf } from '../../../../terminal/styled-text.ts';
+import { openCommandShell } from '../../../repl/dashboard-shell.ts';
 
 const cluster = commandsForEachTest({ sharesClient: true });
 let shell: CommandShell;

@@ -1,4 +1,3 @@
-import { environmentFor } from '../../../../repl/session/shell-environment.ts';
 import { LinkedAbortController, onAbort } from '../../../../shared/async/abort.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { formatHostPort } from '../../../../shared/net/host-port.ts';
@@ -7,6 +6,7 @@ import { isStrict } from '../../../framework/environment.ts';
 import { ReportedExit } from '../../../framework/exit-codes.ts';
 import { printNote } from '../../../framework/output/output.ts';
 import { withStatusLine } from '../../../framework/output/progress.ts';
+import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { ChildNode, type NodeFlags } from './child-node.ts';
 import type { StartedNode } from './node-report.ts';
 

@@ -1,4 +1,3 @@
-import { runShell } from '../../../../repl/run-repl.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { HostPort } from '../../../../shared/net/host-port.ts';
 import type { DashboardHost } from '../../../../terminal/dashboard-host.ts';
@@ -6,6 +5,7 @@ import { run } from '../../../dispatch.ts';
 import type { CommandContext, OutputOptions } from '../../../framework/command-context.ts';
 import { writeLines } from '../../../framework/output/output.ts';
 import { showsProgress } from '../../../framework/output/progress.ts';
+import { runShell } from '../../../repl/run-repl.ts';
 
 /** Throws unless stdin and stdout are terminals, which --top requires. Call this before starting any node. */
 export function requireTerminal({ stdin, stdout }: CommandContext, command: 'dev' | 'serve'): void {
