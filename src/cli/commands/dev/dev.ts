@@ -36,6 +36,7 @@ import {
   portsPerNode,
   prepareDevCluster,
 } from './prepare-cluster.ts';
+import type { Sample } from './sample.ts';
 
 const limits = { nodesMax: 7, readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
 
@@ -55,6 +56,7 @@ interface RunningCluster {
 const flags = [
   flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
   flag('--repl', 'open the REPL'),
+  flag('--sample', 'add sample keys, history, users, a lock and light traffic'),
   flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', numberUpTo(limits.nodesMax)),
   flag('--port <port>', 'base port; each node gets ten ports (defaults to free ports)', parsePort),
   flag('--keep <directory>', 'keep the data in this directory and reuse it on the next run'),
@@ -64,7 +66,7 @@ const flags = [
 export const command = defineCommand({
   sentence: 'Run a temporary local cluster with TLS and access control, until Ctrl-C.',
   examples: [
-    'mokv dev --top            # with the dashboard: K kills a node, U restarts it',
+    'mokv dev --sample --top   # with data and the dashboard: K kills a node, U restarts it',
     'mokv dev                  # in another terminal: mokv status',
     'mokv dev > dev.env        # if you have another cluster, too: . ./dev.env',
     'mokv dev --nodes 5 --port 9000',
@@ -115,6 +117,7 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
   };
   process.once('exit', cleanUpOnExit);
   let ready: readonly DevNode[] = [];
+  let sample: Sample | undefined;
   try {
     const { directory } = workspace;
     const { port: basePort, tokens } = run.options;
@@ -129,12 +132,17 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
       raceNodeExit(processes, waitUntilReady(run, directory, nodes)),
     );
     ready = nodes;
+    if (run.options.sample) {
+      sample = new (await import('./sample.ts')).Sample(directory, endpointsOf(nodes));
+      await sample.start();
+    }
     const isDiscoverable = await registerCluster(run, directory, nodes);
     const cluster = { workspace, nodes, processes, isDiscoverable };
     if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
     await printCluster(run, cluster);
     await monitorNodes(run, workspace, processes);
   } finally {
+    sample?.stop();
     unregisterCluster(run);
     await withStatusLine(run, 'stopping the nodes', () => children.close());
     // Keep the data if a node that the user restarted manually is still using it.

@@ -1,0 +1,151 @@
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connect } from '../../../client/connect.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { lock } from '../../../client/locks/lock.ts';
+import { issueIdentity } from '../../../pki/authority.ts';
+import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
+import { writeNewFile } from '../../../pki/private-file.ts';
+import { builtInProfiles } from '../../../pki/profiles.ts';
+import { race } from '../../../shared/async/abort.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, orFailure } from '../../../shared/failures.ts';
+import { rootFilesIn } from '../shared/nodes/root-files.ts';
+import { type SampleUser, sampleHistory, sampleUsers } from './sample-data.ts';
+
+/** Leases outlast a failover and the cached key is rarely rewritten, so that the traffic adds few changes. */
+const limits = { leaseMs: 30_000, cacheMs: 30 * 60_000, retryMs: 2000, startMs: 30_000 } as const;
+
+type Task = (client: KvClient, signal: AbortSignal) => Promise<unknown>;
+
+/** A task that a user repeats, with the average pause between runs. */
+type Job = readonly [user: SampleUser, task: Task, pauseMs?: number];
+
+/** Each of these creates one key, and never replaces a key that exists. */
+const writers: readonly Job[] = [
+  ['gateway', register('services/gateway/gateway-1', '10.0.1.10:443')],
+  ['checkout', register('services/checkout/checkout-1', '10.0.2.11:8080')],
+  ['checkout', register('services/checkout/checkout-2', '10.0.2.12:8080')],
+  ['deploy', holdLock],
+  ['billing', holdLock],
+  ['billing', cacheRates, 300],
+];
+
+const readers: readonly Job[] = [
+  ['gateway', (kv) => kv.find('config/prod/api/limits.json'), 100],
+  ['gateway', (kv) => kv.range({ prefix: 'services/checkout/' }), 500],
+  ['checkout', (kv) => kv.find('flags/one-click-pay'), 200],
+  ['checkout', watchConfig],
+  ['billing', (kv) => kv.find('rates/eur'), 1000],
+];
+
+/** The data and the clients of `mokv dev --sample`. */
+export class Sample {
+  readonly #directory: string;
+  readonly #endpoints: string;
+  readonly #clients = new Map<SampleUser | 'root', KvClient>();
+  readonly #stop = new AbortController();
+
+  constructor(directory: string, endpoints: readonly string[]) {
+    this.#directory = directory;
+    this.#endpoints = endpoints.join(',');
+  }
+
+  /** Starts the traffic, and writes the data unless an earlier run did. */
+  async start(): Promise<void> {
+    const root = await this.#connect('root');
+    const marker = join(this.#directory, 'sample');
+    const isNew = !(await isPresent(marker));
+    if (isNew) {
+      await addUsers(root, this.#directory);
+      const text = "This cluster was created by 'mokv dev --sample'.\n";
+      await writeNewFile({ path: marker, text, access: 'public', ifPresent: 'replace' });
+    }
+    const call = { perfDeadline: performance.now() + limits.startMs };
+    for (const [index, [user, task, pauseMs]] of writers.entries()) {
+      void this.#repeat(await this.#connect(user), task, pauseMs);
+      // Wait for each key, so that the lock has the same holder every time and the history is the latest change.
+      while (isNew && (await root.count({}, call)).count <= index) await delay(10);
+    }
+    for (const [user, note, values] of isNew ? sampleHistory : []) {
+      const sets = Object.entries(values).map(([key, value]) => ({ key, value }));
+      const success = sets.map((set) => ({ type: 'set', ...set }) as const);
+      await (await this.#connect(user)).txn({ success }, { note });
+    }
+    root.close();
+    for (const [user, task, pauseMs] of readers) {
+      void this.#repeat(await this.#connect(user), task, pauseMs);
+    }
+  }
+
+  /** Leaves the leases to expire, because revoking them would block without a quorum. */
+  stop(): void {
+    this.#stop.abort();
+    for (const client of this.#clients.values()) client.close();
+  }
+
+  async #connect(user: SampleUser | 'root'): Promise<KvClient> {
+    const known = this.#clients.get(user);
+    if (known !== undefined) return known;
+    const options = { profile: builtInProfiles.client, now: new Date() };
+    const authority = await readAuthority(this.#directory);
+    const issued = await issueIdentity(authority, { type: 'client', user }, options);
+    const client = await connect(this.#endpoints, {
+      ca: rootFilesIn(this.#directory).cacert,
+      cert: Buffer.from(issued.certificatePem),
+      key: Buffer.from(issued.keyPem),
+      program: user,
+    });
+    this.#clients.set(user, client);
+    return client;
+  }
+
+  /** Retries through outages, but not after losing access, which would fill the events and the audit log. */
+  async #repeat(client: KvClient, task: Task, pauseMs: number = limits.retryMs): Promise<void> {
+    const { signal } = this.#stop;
+    while (!signal.aborted) {
+      const result = await orFailure(task(client, signal));
+      if (hasCode(result, 'PERMISSION_DENIED') || hasCode(result, 'UNAUTHENTICATED')) return;
+      const averageMs = result instanceof MokvError ? limits.retryMs : pauseMs;
+      await race(signal, delay(2 * averageMs * Math.random(), undefined, { ref: false }));
+    }
+  }
+}
+
+async function addUsers(root: KvClient, directory: string): Promise<void> {
+  const { subjects } = await root.access.listSubjects();
+  if ((await root.count({})).revision > 0 || subjects.length > 0) {
+    throw new MokvError('CONFIG', `cannot add the sample: ${directory} already contains data`, {
+      hint: 'omit --sample, or use a different directory',
+    });
+  }
+  for (const [name, permissions] of Object.entries(sampleUsers)) {
+    const grant = Object.entries(permissions).flatMap(([action, prefixes]) =>
+      prefixes.map((prefix: string) => ({ action, object: `${prefix}*` })),
+    );
+    await root.access.changeSubject({ name, add: true, grant });
+  }
+}
+
+function register(key: string, address: string): Task {
+  return async (client, signal) => {
+    if (await client.find(key)) return;
+    const { id } = await client.grantLease(limits.leaseMs);
+    await client.set(key, address, { leaseId: id, condition: { type: 'absent' } });
+    await client.keepLeaseAlive(id, signal);
+  };
+}
+
+/** Nearly always fails its condition, which generates write load without adding to the history. */
+function cacheRates(client: KvClient): Promise<boolean> {
+  return client.json('rates/').create('eur', { usd: 1.08, gbp: 0.85 }, { ttlMs: limits.cacheMs });
+}
+
+async function holdLock(client: KvClient, signal: AbortSignal): Promise<void> {
+  await using held = await lock(client, 'locks/db-migration', { ttlMs: limits.leaseMs, signal });
+  await race(signal, held.lost);
+}
+
+async function watchConfig(client: KvClient, signal: AbortSignal): Promise<void> {
+  for await (const _ of client.watch({ prefix: 'config/prod/' }, { signal }));
+}
