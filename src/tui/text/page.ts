@@ -30,7 +30,8 @@ export function snapshotText(
     '',
     ...tableLines(
       nodeColumns({
-        connectedId: cluster?.connectedId,
+        // Scripts may rely on this mark, but a person would take it for the leader's.
+        connectedId: isTerminal ? undefined : cluster?.connectedId,
         commitIndex: cluster?.commitIndex ?? 0,
         nowMs: state.nowMs + state.stepMs,
         charset,

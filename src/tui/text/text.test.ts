@@ -17,6 +17,10 @@ const state = exampleDashboard({ size: { columns: 80, rows: 24 }, setup: { chars
 const at = formatTimeOfDay;
 
 describe('snapshotText', () => {
+  it('marks only the leader at a terminal', () => {
+    expect(snapshotText(state, 160, true)[3]).toMatch(/^n1 +\* leader/);
+  });
+
   it('shows the cluster on one page', () => {
     expect(snapshotText(state, 160)).toEqual([
       'mokv top  prod > n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  ! n3 is not responding  writes 415/s p99 3.1ms  every 2s  READ-ONLY',
