@@ -286,7 +286,9 @@ describe('keys', () => {
     await at.press('jj', enter);
     const updates = [{ type: 'diff', value: [[{ text: '- secret', tone: 'removed' }]] }] as const;
     at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
-    expect(await at.shows('rev 29 deleted  latest is rev 30')).not.toContain('- secret');
+    const frame = await at.shows('changed again since: latest is rev 30');
+    expect(frame).toMatch(/rev 29 deleted(?!.*rev 30)/);
+    expect(frame).not.toContain('- secret');
     await at.press('v');
     await at.shows('- secret');
     await at.press('u');

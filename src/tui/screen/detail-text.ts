@@ -128,11 +128,12 @@ function keyLines(
 
 function diffLines(state: DashboardState, change: OpenChange, width: number): readonly Line[] {
   const last = lastRevision(state, change);
-  const later = last > change.revision ? plain(`latest is rev ${last}  `, 'warning') : [];
+  const later =
+    last > change.revision ? [plain(`changed again since: latest is rev ${last}`, 'warning')] : [];
   const name = plain(`rev ${change.revision}${change.isDeletion ? ' deleted' : ''}  `, 'strong');
   const diff = state.diff.latest?.value ?? (state.diff.failure ? [] : [plain('loading', 'dim')]);
-  const heading = [...name, ...later, ...authorLine(change.author)];
-  return [heading, ...renderValueLines(state, diff, 'auto', width)];
+  const heading = [...name, ...authorLine(change.author)];
+  return [heading, ...later, ...renderValueLines(state, diff, 'auto', width)];
 }
 
 /** Lines per entry in the version list at the end of the pane. */
