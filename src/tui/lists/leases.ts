@@ -1,4 +1,5 @@
 import type { LeaseInfo } from '../../client/kv-api.ts';
+import type { LockTime } from '../../client/locks/lock-times.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, textColumn } from './table.ts';
@@ -32,13 +33,6 @@ export interface LockRow {
   readonly value: ValuePreview;
   /** When the holder acquired the lock, or when a waiter joined the queue. Undefined if that is unknown. */
   readonly since: LockTime | undefined;
-}
-
-export interface LockTime {
-  /** On the leader's clock. */
-  readonly atMs: number;
-  /** If false, it happened at this time or later. */
-  readonly isExact: boolean;
 }
 
 export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {

@@ -1,9 +1,9 @@
-import type { Item } from '../../client/kv-api.ts';
+import type { LockTimes } from '../../client/locks/lock-times.ts';
+import { parseLockName, readLocks } from '../../client/locks/read-locks.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
-import { type LockTimes, queuedSince } from './lock-times.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {
@@ -12,8 +12,6 @@ const limits = {
   inspectedMax: 200,
   /** Leases with more keys than this are assumed not to hold locks. */
   keysMax: 100,
-  /** Maximum number of keys to read from one lock's queue. */
-  queueMax: 1000,
   previewBytes: 256,
 } as const;
 
@@ -37,32 +35,23 @@ export function pollLeases(
     const names = new Set(
       inspected.flatMap(({ id, keys }) => keys.flatMap((key) => parseLockName(key, id) ?? [])),
     );
-    const queues = new Map<string, readonly Item[]>();
-    // Read sequentially, because the server limits concurrent range reads per user.
-    for (const name of [...names].sort()) queues.set(name, await readQueue(client, name, signal));
-    times.keepOnly(names);
+    const contenders = await readLocks(client, names, times, { signal });
     // A client that joined a queue during this poll has a lease that the first list lacks.
-    const isLeaseMissing = [...queues.values()]
-      .flat()
-      .some(({ leaseId }) => leaseId !== 0 && !byId.has(leaseId));
+    const isLeaseMissing = contenders.some(
+      ({ item }) => item.leaseId !== 0 && !byId.has(item.leaseId),
+    );
     for (const lease of isLeaseMissing ? await listLeases(client, signal) : []) {
       if (!byId.has(lease.id)) byId.set(lease.id, lease);
     }
-    const locks = await Promise.all(
-      [...queues].flatMap(([name, queue]) =>
-        queue.map(
-          async (item, place): Promise<LockRow> => ({
-            name,
-            key: item.key,
-            place,
-            leaseId: item.leaseId,
-            lease: byId.get(item.leaseId),
-            fencingToken: item.createRevision,
-            value: createPreview(item.value, limits.previewBytes),
-            since: place === 0 ? await times.heldSince(name, item, signal) : queuedSince(item),
-          }),
-        ),
-      ),
+    const locks = contenders.map(
+      ({ item, ...contender }): LockRow => ({
+        ...contender,
+        key: item.key,
+        leaseId: item.leaseId,
+        lease: byId.get(item.leaseId),
+        fencingToken: item.createRevision,
+        value: createPreview(item.value, limits.previewBytes),
+      }),
     );
     const hasMoreLeases = all.length === limits.leasesMax;
     const hasMoreLocks = hasMoreLeases || small.length > inspected.length;
@@ -92,33 +81,4 @@ async function withKeys(
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return lease;
     throw error;
   }
-}
-
-/**
- * Extracts the lock name from a queue key, NAME/LEASE. mokv clients write the lease ID in decimal, and etcd clients in
- * hex.
- */
-function parseLockName(key: string, leaseId: number): string | undefined {
-  const at = key.lastIndexOf('/');
-  const end = key.slice(at + 1);
-  return at > 0 && (end === `${leaseId}` || end === leaseId.toString(16))
-    ? key.slice(0, at)
-    : undefined;
-}
-
-/**
- * Reads a lock's queue, in which the oldest key holds the lock. The queue is built from keys rather than leases,
- * because the user may not have permission to see every lease.
- */
-async function readQueue(
-  client: SourceClient,
-  name: string,
-  signal: AbortSignal,
-): Promise<readonly Item[]> {
-  const { entries } = await client.range(
-    { prefix: `${name}/` },
-    { limit: limits.queueMax, authors: true, signal },
-  );
-  const items: readonly Item[] = entries.filter((entry) => entry.type === 'item');
-  return items.toSorted((left, right) => left.createRevision - right.createRevision);
 }

@@ -1,3 +1,4 @@
+import { LockTimes } from '../../client/locks/lock-times.ts';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint, parseHostPort } from '../../shared/net/host-port.ts';
@@ -13,7 +14,6 @@ import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
 import { pollLeases } from './lease-polls.ts';
 import { loadDiff } from './load-diff.ts';
-import { LockTimes } from './lock-times.ts';
 import { NodeStreams } from './node-streams.ts';
 import { PageCache } from './page-cache.ts';
 import { Polling } from './polling.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { HistoryMessage, Item, LeasedSpans } from '../../client/kv-api.ts';
+import type { HistoryMessage, Item, LeasedSpans } from '../kv-api.ts';
 import { acquisitionOf } from './lock-times.ts';
 
 const authorAt = (revision: number) => ({ user: 'app', note: '', timeMs: revision * 1000 });

@@ -1,13 +1,19 @@
-import type { Author, HistoryMessage, Item, WatchEvent } from '../../client/kv-api.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { ignoreMokvError } from '../../shared/errors.ts';
-import type { LockTime } from '../lists/leases.ts';
-import type { SourceClient } from './source-context.ts';
+import type { Author, HistoryMessage, Item, WatchEvent } from '../kv-api.ts';
+import type { KvClient } from '../kv-client.ts';
 
 const limits = {
   /** Histories read at the same time. */
   lanes: 16,
 } as const;
+
+export interface LockTime {
+  /** On the leader's clock. */
+  readonly atMs: number;
+  /** If false, it happened at this time or later. */
+  readonly isExact: boolean;
+}
 
 /** When a key joined its queue. Unknown once the key is rewritten, which replaces its timestamp. */
 export function queuedSince({ version, author }: Item): LockTime | undefined {
@@ -16,7 +22,7 @@ export function queuedSince({ version, author }: Item): LockTime | undefined {
 
 /** Finds out when each lock was acquired, by reading its history once for each holder. */
 export class LockTimes {
-  readonly #client: Pick<SourceClient, 'history'>;
+  readonly #client: Pick<KvClient, 'history'>;
   readonly #queue = serialQueue();
   /** By lock name. */
   readonly #known = new Map<
@@ -24,7 +30,7 @@ export class LockTimes {
     { readonly token: number; readonly since: LockTime | undefined }
   >();
 
-  constructor(client: Pick<SourceClient, 'history'>) {
+  constructor(client: Pick<KvClient, 'history'>) {
     this.#client = client;
   }
 
