@@ -73,6 +73,10 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     const typeAhead = new TypeAhead(store);
     const words = new TypedWords(options.shell.commands);
     const rawPaste = new RawPaste();
+    let beforeEscape = store.getState().ui;
+    const rememberUi = (): void => {
+      beforeEscape = store.getState().ui;
+    };
     const keyboard = new Keyboard(options, {
       press: (key, burst) => {
         const act = (): void => {
@@ -86,6 +90,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
           if (word) store.dispatch(word);
           killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());
         };
+        if (key === 'escape') typeAhead.enqueue(rememberUi);
         if (key !== 'ctrl-c') return typeAhead.enqueue(act);
         typeAhead.clear();
         act();
@@ -95,6 +100,8 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
         dispatchAll(mouseActions(store.getState(), event));
       },
       paste: (text) => typeAhead.enqueue(() => dispatchAll(pasteActions(store.getState(), text))),
+      undoEscape: () =>
+        typeAhead.enqueue(() => store.dispatch({ type: 'escapeUndone', before: beforeEscape })),
     });
     const control: TerminalControl = {
       exit: () => exit(),

@@ -30,7 +30,7 @@ it.each([
   ['a👍🏽|e\u0301', 'backspace delete', 'a|'],
   ['|', 'left backspace right delete ctrl-w ctrl-k ctrl-u ctrl-y alt-y', '|'],
   ['get cfg/dé|', 'alt-b', 'get cfg/|dé'],
-  ['|get cfg/db', 'alt-f ctrl-right', 'get cfg|/db'],
+  ['|get cfg/db', 'alt-f alt-right', 'get cfg|/db'],
   ['get cfg/db |', 'ctrl-w', 'get |'],
   ['get cfg/db|', 'alt-backspace', 'get cfg/|'],
   ['get| cfg/db', 'alt-d', 'get|/db'],

@@ -15,9 +15,10 @@ const aliases: ReadonlyMap<KeyPress, KeyPress> = new Map([
   ['ctrl-n', 'down'],
   ['ctrl-d', 'delete'],
   ['ctrl-g', 'escape'],
-  ['ctrl-left', 'alt-b'],
-  ['ctrl-right', 'alt-f'],
-  ['ctrl-delete', 'alt-d'],
+  // rxvt sends these as Esc and the plain key.
+  ['alt-left', 'alt-b'],
+  ['alt-right', 'alt-f'],
+  ['alt-delete', 'alt-d'],
 ]);
 
 /** Applies a key. Returns undefined if it is for the owner, as Enter, Tab and Esc are outside a menu or a search. */

@@ -1,4 +1,5 @@
-import { isCharacter, type KeyPress, type MouseEvent } from './key-press.ts';
+import type { Input } from './input-decoder.ts';
+import { isCharacter, type KeyPress } from './key-press.ts';
 
 /** A key's position within a batch of keys returned by a single terminal read. */
 export interface Burst {
@@ -18,9 +19,7 @@ export const whitespace: ReadonlyMap<KeyPress, string> = new Map([
 ]);
 
 /** Returns a function that describes a key press's position in `presses`, a batch from one terminal read. */
-export function detectBursts(
-  presses: readonly (KeyPress | MouseEvent)[],
-): (index: number) => Burst {
+export function detectBursts(presses: readonly Input[]): (index: number) => Burst {
   const lastCharacter = presses.findLastIndex((one) => typeof one === 'string' && isCharacter(one));
   const lastSpecial = presses.findLastIndex(
     (one) => typeof one !== 'string' || !(isCharacter(one) || whitespace.has(one)),

@@ -1,5 +1,5 @@
-/** Key names for xterm-compatible terminals, indexed by the text after `ESC [` or `ESC O`. */
-const sequences = {
+/** Key names by the final letter of their escape sequence, or by its number if it ends with a symbol. */
+const sequences: Readonly<Record<string, KeyPress>> = {
   A: 'up',
   B: 'down',
   C: 'right',
@@ -7,22 +7,23 @@ const sequences = {
   H: 'home',
   F: 'end',
   Z: 'shift-tab',
-  '1~': 'home',
-  '3~': 'delete',
-  '4~': 'end',
-  '5~': 'pageUp',
-  '6~': 'pageDown',
-  '7~': 'home',
-  '8~': 'end',
-  '1;5C': 'ctrl-right',
-  '1;5D': 'ctrl-left',
-  '3;5~': 'ctrl-delete',
-  '1;3C': 'alt-f',
-  '1;3D': 'alt-b',
-  '3;3~': 'alt-d',
-} as const;
+  1: 'home',
+  3: 'delete',
+  4: 'end',
+  5: 'pageUp',
+  6: 'pageDown',
+  7: 'home',
+  8: 'end',
+};
 
-const characters = {
+/** The keys that act on a word with Ctrl or Alt, and the Emacs key for that. Other modifiers are ignored. */
+const wordKeys: Readonly<Record<string, KeyPress>> = {
+  left: 'alt-b',
+  right: 'alt-f',
+  delete: 'alt-d',
+};
+
+const characters: Readonly<Record<string, KeyPress>> = {
   '\r': 'enter',
   '\n': 'enter',
   '\r\n': 'enter',
@@ -32,24 +33,7 @@ const characters = {
   '\x1b': 'escape',
   '\x1e': 'ctrl-^',
   '\x1f': 'ctrl-_',
-  // Terminals send Alt as Esc. Other combinations stay two key presses, since they may be just that.
-  '\x1b\r': 'alt-enter',
-  '\x1b\b': 'alt-backspace',
-  '\x1b\x7f': 'alt-backspace',
-  '\x1bb': 'alt-b',
-  '\x1bd': 'alt-d',
-  '\x1bf': 'alt-f',
-  '\x1by': 'alt-y',
-  '\x1b<': 'alt-<',
-  '\x1b>': 'alt->',
-} as const;
-
-const names: ReadonlyMap<string, KeyPress> = new Map([
-  ...Object.entries(characters),
-  ...Object.entries(sequences).flatMap(([end, name]) =>
-    [`\x1b[${end}`, `\x1bO${end}`].map((text) => [text, name] as const),
-  ),
-]);
+};
 
 /** A character, or a name such as `enter` or `ctrl-d`. */
 export type KeyPress = string;
@@ -61,38 +45,6 @@ export interface MouseEvent {
   readonly row: number;
 }
 
-/**
- * Matches one character or ECMA-48 sequence: CSI, SS3 plus one character, or a control string (used to report terminal
- * colors or versions). Also matches the Linux console's F1 (`ESC [ [ A`) and legacy mouse reports (`ESC [ M` plus three
- * raw bytes).
- */
-const token =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
-  /\x1b\[M[^\x1b]{0,3}|\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|\x1b[\r\x08\x7fbdfy<>]|\r\n|./gsu;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: matches terminal escape sequences
-const unfinished = /\x1b(?:\[M[^\x1b]{0,2}|\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
-
-/**
- * Parses terminal input into key presses and mouse events. Other sequences, such as the reply to an editor's terminal
- * query, are dropped. `rest` is an incomplete trailing sequence.
- */
-export function parseKeys(text: string): {
-  readonly presses: readonly (KeyPress | MouseEvent)[];
-  readonly rest: string;
-} {
-  const rest = unfinished.exec(text)?.[0] ?? '';
-  const tokens = text.slice(0, text.length - rest.length).match(token) ?? [];
-  return {
-    presses: tokens.flatMap((one) => parseKeyPress(one) ?? parseMouseEvent(one) ?? []),
-    rest,
-  };
-}
-
-/** Whether the text starts with a mouse report's escape sequence, in SGR or legacy format. */
-export function isMouseReport(text: string): boolean {
-  return text.startsWith('\x1b[<') || text.startsWith('\x1b[M');
-}
-
 const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
   [0, 'click'],
   [64, 'wheelUp'],
@@ -100,8 +52,8 @@ const mouseButtons: ReadonlyMap<number, MouseEvent['type']> = new Map([
 ]);
 
 /** Parses a mouse report. Returns undefined for releases, unsupported buttons, and events with a modifier key. */
-function parseMouseEvent(text: string): MouseEvent | undefined {
-  if (!isMouseReport(text)) return undefined;
+export function parseMouseEvent(text: string): MouseEvent | undefined {
+  if (!text.startsWith('\x1b[<') && !text.startsWith('\x1b[M')) return undefined;
   const fields = text.slice(3);
   // Legacy mouse reports encode each field as one raw byte. Accept only ASCII, because UTF-8 decoding corrupts bytes
   // above 127.
@@ -112,11 +64,31 @@ function parseMouseEvent(text: string): MouseEvent | undefined {
   return type && { type, column: column - 1, row: row - 1 };
 }
 
-function parseKeyPress(text: string): KeyPress | undefined {
-  if (names.has(text) || text.startsWith('\x1b')) return names.get(text);
+/** Names one character, Alt key or escape sequence. Returns undefined if it is not a key. */
+export function parseKeyPress(text: string): KeyPress | undefined {
+  if (text in characters) return characters[text];
+  // Terminals send Alt as Esc.
+  if (text.startsWith('\x1b'))
+    return text.length === 2
+      ? `alt-${parseKeyPress(text.charAt(1))}`
+      : parseSequence(text.slice(1));
   const code = text.charCodeAt(0);
   if (code >= 1 && code <= 26) return `ctrl-${String.fromCharCode(code + 96)}`;
   return /\p{Cc}/u.test(text) ? undefined : text;
+}
+
+/**
+ * xterm adds a parameter for the modifiers: 1 plus a mask of Shift (1), Alt (2), Ctrl (4) and Meta (8). rxvt changes
+ * the last character instead: `^`, `@` or a lowercase letter after `O` means Ctrl.
+ */
+function parseSequence(text: string): KeyPress | undefined {
+  const [, id = '', modifiers = '1'] = /^\[\[?(\d)(?:;(\d+))?[~$^@]$/.exec(text) ?? [];
+  const [, mask = modifiers, letter = id] =
+    /^[[O](?:(?:1;)?(\d+))?([A-Z]|(?<!\d)[a-d])$/.exec(text) ?? [];
+  const name = sequences[letter.toUpperCase()];
+  if (name === 'delete' && /;6~|@/.test(text)) return 'ctrl-k';
+  const isWord = Number(mask) > 2 || /^O[a-d]|[@^]$/.test(text);
+  return (isWord && name && wordKeys[name]) || name;
 }
 
 export function isCharacter(key: KeyPress): boolean {

@@ -89,3 +89,13 @@ it('rejects the name of an existing key before its value is typed', async () => 
   await at.press('n', 'greeting\r');
   expect(await at.shows('already exists')).toContain('new key: greeting  ! ');
 });
+
+it('keeps the typed value when an Esc turns out to start an arrow key or a paste', async () => {
+  await at.press('i', '13');
+  for (const tail of ['[D', '[200~2\x1b[201~']) {
+    await at.press('\x1b');
+    await expect.poll(() => at.store.getState().ui.prompt).toBeUndefined();
+    await at.press(tail);
+  }
+  await at.shows('greeting = the value123');
+});

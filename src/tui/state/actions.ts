@@ -137,6 +137,8 @@ export type UiAction =
    * restore, undoing any shortcuts that its letters triggered.
    */
   | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
+  /** Restores the UI state from before an Esc that was the first byte of a delayed escape sequence. */
+  | { readonly type: 'escapeUndone'; readonly before: DashboardState['ui'] }
   | { readonly type: 'commandStarted'; readonly line: string; readonly folder?: string }
   | { readonly type: 'consoleFolderChanged'; readonly folder: string }
   | {

@@ -16,6 +16,8 @@ export const promptReducers = {
     return withUi(state, { prompt: { ...prompt, hint, isRejected, marks } });
   },
   promptAccepted: (state) => withUi(state, { prompt: undefined }),
+  escapeUndone: (state, { before }) =>
+    withUi(state, { ...before, size: state.ui.size, console: state.ui.console }),
   promptClaimed: (state, action) => {
     const { size, console } = state.ui;
     return openPrompt(

@@ -95,6 +95,30 @@ it('keeps typing while a completion hangs, and then ignores it', async () => {
   await shows('> axy');
 });
 
+it('stays in the menu when an Esc turns out to start an arrow key', async () => {
+  const { terminal, shows } = open();
+  terminal.press('x a\t\t');
+  await shows('> x abc\n▸ abc  1 B\n  abd  1 B');
+  terminal.press('\x1b');
+  await shows('> x ab');
+  terminal.press('[B');
+  await shows('> x abd\n  abc  1 B\n▸ abd  1 B');
+});
+
+it.each([
+  ['\x1bOd', 'a Xbb'],
+  ['\x1b\x1b[D', 'a Xbb'],
+  ['\x1bB', 'a Xbb'],
+  ['\x1b[1;2D', 'a bXb'],
+  ['\x1b_', 'a bbX'],
+  ['\x1b^', 'a bbX'],
+  ['\x1bX', 'a bbX'],
+])('types on after %j', async (key, line) => {
+  const { terminal, events } = open();
+  terminal.press(`a bb${key}X\r`);
+  await expect.poll(() => events).toEqual([line]);
+});
+
 it('offers no history or completion in an answer, and accepts an open quote', async () => {
   const { terminal, editor, events, shows } = open();
   terminal.press('\r');

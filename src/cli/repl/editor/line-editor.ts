@@ -48,6 +48,7 @@ export class LineEditor {
   /** Whether later keys wait for the last one to take effect. */
   #isBusy = false;
   #altUntilMs = 0;
+  #beforeEscape: Editor | undefined;
   #isOn = false;
   #drawing: NodeJS.Immediate | undefined;
 
@@ -60,6 +61,7 @@ export class LineEditor {
         else this.#enqueue(() => this.#press(key));
       },
       paste: (text) => this.#enqueue(() => this.#edit(pasteCommand(this.#editor, text))),
+      undoEscape: () => this.#enqueue(() => this.#undoEscape()),
     });
     // These stay after `stop`, since a terminal that has disconnected can still emit errors.
     options.stdin.on('end', options.onEnd).on('error', options.onEnd);
@@ -142,8 +144,9 @@ export class LineEditor {
   }
 
   #press(pressed: KeyPress): void {
-    const key = performance.now() < this.#altUntilMs ? `alt-${pressed}` : pressed;
+    const key = performance.now() < this.#altUntilMs ? `alt-${pressed.toLowerCase()}` : pressed;
     const editor = this.#editor;
+    if (pressed === 'escape') this.#beforeEscape = editor;
     const isEmpty = editor.text === '' && editor.mode === undefined;
     const isEnd = key === 'ctrl-d' && isEmpty;
     const edited = isEnd ? undefined : (applyKey(editor, key) ?? this.#editCommand(key));
@@ -154,6 +157,11 @@ export class LineEditor {
     else if (key === 'ctrl-l') this.clearScreen();
     else if (key === 'tab' && !this.#reading?.isQuestion)
       void this.#holdKeysDuring(within(limits.completionMs, this.#complete()));
+  }
+
+  #undoEscape(): void {
+    this.#altUntilMs = 0;
+    this.#edit(this.#beforeEscape ?? this.#editor);
   }
 
   #editCommand(key: KeyPress): Editor | undefined {
@@ -209,6 +217,7 @@ export class LineEditor {
     this.endLine(suffix);
     this.#reading = undefined;
     this.#advice = noAdvice;
+    this.#beforeEscape = undefined;
     this.#editor = { ...newEditor(), kills: this.#editor.kills };
   }
 
