@@ -172,6 +172,58 @@ it('cleans up silently when interrupted during startup', async () => {
   expect(await clusterDirectories()).toEqual([]);
 });
 
+it('--sample adds keys, authors, leases and traffic, and stops silently without a quorum', async () => {
+  const dev = await start(['--sample']);
+  const run = async (line: string) => (await mokv(line.split(' '), { env: dev.variables })).stdout;
+  const authors = jsonLines(await run('history config/prod/api/deploy.yaml -j'));
+  expect(authors).toMatchObject([{ user: 'deploy' }, { user: 'oncall' }, { user: 'deploy' }]);
+  expect(await run('count locks/db-migration/')).toBe('2\n');
+  expect(await run('count services/')).toBe('3\n');
+  const { rev } = JSON.parse(await run('set rates/eur mine -j'));
+  await until('traffic from each service', async () => {
+    const clients = await run('top --once --view clients');
+    return ['gateway', 'checkout', 'billing'].every((name) => clients.includes(name)) || undefined;
+  });
+  // The traffic changed no key in the meantime.
+  expect(JSON.parse(await run('set a 1 -j'))).toMatchObject({ rev: rev + 1 });
+
+  const ready = dev.stderr();
+  const pids = [...ready.matchAll(/\(pid (\d+)\)/g)].map(([, pid]) => Number(pid));
+  for (const pid of pids.slice(0, 2)) process.kill(pid, 'SIGKILL');
+  await until('both reports', () => dev.stderr().match(/was killed/g)?.[1]);
+  expect(await dev.end('SIGINT')).toBe(0);
+  expect(dev.stderr().replace(/^n\d was killed.*\n/gm, '')).toBe(ready);
+});
+
+it('--sample writes its data to a kept directory once, and restores a deleted lock', async () => {
+  const flags = ['--sample', '--nodes', '1', '--keep', join(home, 'kept')];
+  const edit = 'set config/prod/db/pool-size 7\ndelete flags/one-click-pay\n';
+  const first = await mokv(['dev', '--repl', ...flags], { env: { HOME: home }, stdin: edit });
+  expect(first).toMatchObject({ code: 0 });
+  const dev = await start(flags);
+  const run = (line: string) => mokv(line.split(' '), { env: dev.variables });
+  expect(await run('get config/prod/db/pool-size')).toMatchObject({ stdout: '7' });
+  expect(await run('get flags/one-click-pay')).toMatchObject({ code: 3 });
+  expect(await run('delete --prefix locks/ --yes')).toMatchObject({ code: 0 });
+  await until('the lock', async () => (await run('list locks/')).stdout || undefined);
+});
+
+it('--sample rejects a kept directory that contains other data', async () => {
+  const dev = ['dev', '--repl', '--nodes', '1', '--keep', join(home, 'kept')];
+  const env = { HOME: home };
+  expect(await mokv(dev, { env, stdin: 'set a 1\n' })).toMatchObject({ code: 0 });
+  expect(await mokv([...dev, '--sample'], { env })).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('kept already contains data'),
+  });
+  expect(await mokv(dev, { env, stdin: 'list\nuser list\n' })).toMatchObject({ stdout: 'a\n' });
+});
+
+function jsonLines(text: string): readonly unknown[] {
+  const lines = text.trim().split('\n');
+  return lines.map((line) => JSON.parse(line));
+}
+
 async function clusterDirectories(): Promise<readonly string[]> {
   return (await readdir(home)).filter((name) => name.startsWith('mokv-dev-'));
 }

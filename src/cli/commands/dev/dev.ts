@@ -135,6 +135,8 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
     if (run.options.sample) {
       sample = new (await import('./sample.ts')).Sample(directory, endpointsOf(nodes));
       await sample.start();
+      if (run.signal.aborted)
+        throw new MokvError('CANCELLED', 'interrupted while adding the sample');
     }
     const isDiscoverable = await registerCluster(run, directory, nodes);
     const cluster = { workspace, nodes, processes, isDiscoverable };

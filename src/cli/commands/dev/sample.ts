@@ -36,14 +36,13 @@ const readers: readonly Job[] = [
   ['gateway', (kv) => kv.range({ prefix: 'services/checkout/' }), 500],
   ['checkout', (kv) => kv.find('flags/one-click-pay'), 200],
   ['checkout', watchConfig],
-  ['billing', (kv) => kv.find('rates/eur'), 1000],
 ];
 
 /** The data and the clients of `mokv dev --sample`. */
 export class Sample {
   readonly #directory: string;
   readonly #endpoints: string;
-  readonly #clients = new Map<SampleUser | 'root', KvClient>();
+  readonly #clients: KvClient[] = [];
   readonly #stop = new AbortController();
 
   constructor(directory: string, endpoints: readonly string[]) {
@@ -51,42 +50,37 @@ export class Sample {
     this.#endpoints = endpoints.join(',');
   }
 
-  /** Starts the traffic, and writes the data unless an earlier run did. */
+  /** Starts the traffic, and writes the data unless an earlier run did. Not cancelable, so that it writes all of it. */
   async start(): Promise<void> {
-    const root = await this.#connect('root');
+    await using root = await this.#connect('root');
     const marker = join(this.#directory, 'sample');
     const isNew = !(await isPresent(marker));
     if (isNew) {
       await addUsers(root, this.#directory);
-      const text = "This cluster was created by 'mokv dev --sample'.\n";
+      const text = "'mokv dev --sample' has added its data to this cluster.\n";
       await writeNewFile({ path: marker, text, access: 'public', ifPresent: 'replace' });
     }
     const call = { perfDeadline: performance.now() + limits.startMs };
-    for (const [index, [user, task, pauseMs]] of writers.entries()) {
-      void this.#repeat(await this.#connect(user), task, pauseMs);
+    for (const [index, job] of writers.entries()) {
+      void this.#repeat(await this.#connect(job[0]), job);
       // Wait for each key, so that the lock has the same holder every time and the history is the latest change.
       while (isNew && (await root.count({}, call)).count <= index) await delay(10);
     }
     for (const [user, note, values] of isNew ? sampleHistory : []) {
+      await using author = await this.#connect(user);
       const sets = Object.entries(values).map(([key, value]) => ({ key, value }));
-      const success = sets.map((set) => ({ type: 'set', ...set }) as const);
-      await (await this.#connect(user)).txn({ success }, { note });
+      await author.txn({ success: sets.map((set) => ({ type: 'set', ...set })) }, { note });
     }
-    root.close();
-    for (const [user, task, pauseMs] of readers) {
-      void this.#repeat(await this.#connect(user), task, pauseMs);
-    }
+    for (const job of readers) void this.#repeat(await this.#connect(job[0]), job);
   }
 
   /** Leaves the leases to expire, because revoking them would block without a quorum. */
   stop(): void {
     this.#stop.abort();
-    for (const client of this.#clients.values()) client.close();
+    for (const client of this.#clients) client.close();
   }
 
   async #connect(user: SampleUser | 'root'): Promise<KvClient> {
-    const known = this.#clients.get(user);
-    if (known !== undefined) return known;
     const options = { profile: builtInProfiles.client, now: new Date() };
     const authority = await readAuthority(this.#directory);
     const issued = await issueIdentity(authority, { type: 'client', user }, options);
@@ -96,19 +90,20 @@ export class Sample {
       key: Buffer.from(issued.keyPem),
       program: user,
     });
-    this.#clients.set(user, client);
+    this.#clients.push(client);
     return client;
   }
 
-  /** Retries through outages, but not after losing access, which would fill the events and the audit log. */
-  async #repeat(client: KvClient, task: Task, pauseMs: number = limits.retryMs): Promise<void> {
+  /** Retries through outages, but disconnects when denied, so as not to fill the events and the audit log. */
+  async #repeat(client: KvClient, [, task, pauseMs = limits.retryMs]: Job): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
       const result = await orFailure(task(client, signal));
-      if (hasCode(result, 'PERMISSION_DENIED') || hasCode(result, 'UNAUTHENTICATED')) return;
+      if (hasCode(result, 'PERMISSION_DENIED') || hasCode(result, 'UNAUTHENTICATED')) break;
       const averageMs = result instanceof MokvError ? limits.retryMs : pauseMs;
       await race(signal, delay(2 * averageMs * Math.random(), undefined, { ref: false }));
     }
+    client.close();
   }
 }
 
@@ -136,9 +131,13 @@ function register(key: string, address: string): Task {
   };
 }
 
-/** Nearly always fails its condition, which generates write load without adding to the history. */
-function cacheRates(client: KvClient): Promise<boolean> {
-  return client.json('rates/').create('eur', { usd: 1.08, gbp: 0.85 }, { ttlMs: limits.cacheMs });
+/** Keeps the Raft log moving without adding to the history. Nodes would log each failure of a conditional set. */
+function cacheRates(client: KvClient): Promise<unknown> {
+  const key = 'rates/eur';
+  return client.txn({
+    compares: [{ key, relation: 'equal', target: { type: 'version', number: 0 } }],
+    success: [{ type: 'set', key, value: '{"usd":1.08,"gbp":0.85}', ttlMs: limits.cacheMs }],
+  });
 }
 
 async function holdLock(client: KvClient, signal: AbortSignal): Promise<void> {
