@@ -71,11 +71,11 @@ describe('events', () => {
 
   it("are sentences on a terminal, and the node's text in a pipe", async () => {
     const action = { method: '/mokv.v1.Access/ChangeSubject', outcome: 'OK', actor: 'root' };
-    const object = { user: 'bob', new: 'true' };
+    const object = { user: 'bob', new: 'true', serial: '7BBC' };
     const wire = encodeEvent({ code: 'admin', ...action, origin: 'h:1', object });
     second.clusterEvents = [{ ...event('n2', 1, 2000), ...wire, cause: wire.cause ?? '' }];
     expect((await mokv('events')).stdout).toContain(
-      'admin  ChangeSubject user=bob new=true: root at h:1 asked for it\n',
+      'admin  ChangeSubject user=bob new=true serial=7BBC: root at h:1 asked for it\n',
     );
     expect(
       (
@@ -85,6 +85,22 @@ describe('events', () => {
         })
       ).stdout,
     ).toContain('admin  root created user bob (from h:1)\n');
+  });
+
+  it('count the identical elections of an outage, but only for a reader', async () => {
+    const election = { type: 'election', text: 'n1 stands' };
+    first.clusterEvents = [1, 2, 3, 4].map((at) => ({
+      ...event('n1', at, at * 1500),
+      ...election,
+    }));
+    const environment = { home, endpoints: first.endpoint };
+    const onTerminal = (...words: string[]) => runCommand(words, { environment, isTerminal: true });
+    expect((await onTerminal('events', '-n', '2')).stdout).toBe(
+      '1970-01-01T00:00:01.500Z  n1  election  n1 stands, 4 times in 4s\n' +
+        '1970-01-01T00:00:02.000Z  n2  leader  event 1\n',
+    );
+    for (const { stdout } of [await mokv('events'), await onTerminal('events', '-j')])
+      expect(stdout.match(/n1 stands/g)).toHaveLength(4);
   });
 
   it('report unreachable nodes, and fail if no node responds', async () => {

@@ -4,12 +4,18 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { formatEvent } from '../../shared/events/format-event.ts';
+import {
+  collapseElections,
+  ElectionFilter,
+  formatRepeats,
+  type Repeated,
+} from '../../shared/events/repeated-elections.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { parseSince } from '../framework/arguments/as-of-options.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
-import { flag, type OptionsOf, parseWholeNumber } from '../framework/arguments/flags.ts';
+import { flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
-import { printData, writeLines } from '../framework/output/output.ts';
+import { isJson, printData, writeLines } from '../framework/output/output.ts';
 import {
   callEach,
   failuresOf,
@@ -64,6 +70,7 @@ export const command = defineCommand({
 });
 
 type ClusterEvent = mokv.v1.ClusterEvent;
+type Row = Repeated<ClusterEvent>;
 
 /** Prints past events from all nodes in chronological order, then streams new ones if --follow is set. */
 async function printEvents(run: Run<typeof flags>): Promise<void> {
@@ -81,7 +88,7 @@ async function printEvents(run: Run<typeof flags>): Promise<void> {
       await note(run, `cannot get events from ${id}: ${failure.message}`);
     }
     const past = answers.flatMap(({ answer }) => answer).toSorted(byTime);
-    for (const event of selectEvents(past, options)) await printEvent(run, event);
+    for (const row of selectEvents(run, past)) await printEvent(run, row);
     if (!options.follow) return;
     const lastEvents = new Map(answers.map(({ id, answer }) => [id, answer.at(-1)]));
     const following = new LinkedAbortController(run.signal);
@@ -106,12 +113,17 @@ async function fetchPastEvents(
   return events;
 }
 
-function selectEvents(
-  past: readonly ClusterEvent[],
-  { since, last }: OptionsOf<typeof flags>,
-): ClusterEvent[] {
+function selectEvents(run: Run<typeof flags>, past: readonly ClusterEvent[]): readonly Row[] {
+  const { since, last } = run.options;
   const recent = past.filter(({ timeMs }) => timeMs >= (since?.timeMs ?? 0));
-  return last === undefined ? recent : recent.slice(-last);
+  const rows = isForReader(run)
+    ? collapseElections(recent, ({ nodeId }) => nodeId)
+    : recent.map((event) => ({ event, repeats: [] }));
+  return last === undefined ? rows : rows.slice(-last);
+}
+
+function isForReader({ stdout, options }: Run): boolean {
+  return stdout.isTTY === true && !isJson(options.output);
 }
 
 /** Orders by time, preserving each node's own order within the same millisecond. */
@@ -131,6 +143,7 @@ async function followNode(
   const { signal } = run;
   let last = printed;
   let isDisconnected = false;
+  const elections = isForReader(run) ? new ElectionFilter<ClusterEvent>() : undefined;
   const follow = async (): Promise<undefined> => {
     // Cursors reset when a node restarts, so after a disconnect fetch all events and deduplicate by time.
     const after = isDisconnected ? 0 : (last?.cursor ?? 0);
@@ -138,7 +151,8 @@ async function followNode(
       isDisconnected = false;
       if (last !== undefined && !isNewer(event, last)) continue;
       last = event;
-      await printEvent(run, event);
+      for (const row of elections?.add(event) ?? [{ event, repeats: [] }])
+        await printEvent(run, row);
     }
   };
   for (;;) {
@@ -155,9 +169,12 @@ function isNewer(event: ClusterEvent, last: ClusterEvent): boolean {
 }
 
 /** Prints a readable sentence on a terminal. When piped, prints the raw event text, which is stable across versions. */
-function printEvent(run: Run, event: ClusterEvent): Promise<void> {
+function printEvent(run: Run, row: Row): Promise<void> {
+  const { event } = row;
   const { timeMs, nodeId, cursor, type, text, cause, fields } = event;
-  const line = run.stdout.isTTY ? formatEvent(event) : `${text}${cause && `: ${cause}`}`;
+  const line = run.stdout.isTTY
+    ? formatEvent(event) + formatRepeats(row)
+    : `${text}${cause && `: ${cause}`}`;
   return printData(run, {
     lines: [`${new Date(timeMs).toISOString()}  ${nodeId}  ${type}  ${line}`],
     record: { time_ms: timeMs, node: nodeId, cursor, type, text, cause: cause || null, fields },

@@ -7,10 +7,13 @@ import {
 } from './cluster-event.ts';
 import { decodeEvent } from './event-codec.ts';
 
-/** Formats an event for display. Unrecognized events from newer versions keep their wire text. */
-export function formatEvent(wire: WireEvent): string {
+/**
+ * Formats an event for display. Unrecognized events from newer versions keep their wire text. Certificate serials are
+ * omitted by default, because they would fill half of a row.
+ */
+export function formatEvent(wire: WireEvent, detail?: 'withSerials'): string {
   const event = decodeEvent(wire);
-  const sentence = event?.code === 'admin' ? formatAction(event) : event && reword(event);
+  const sentence = event?.code === 'admin' ? formatAction(event, detail) : event && reword(event);
   if (sentence && event && 'actor' in event) return sentence;
   return withDetails(sentence ?? wire.text, [wire.cause && formatCause(wire.cause)]);
 }
@@ -71,7 +74,7 @@ function reword(event: CatalogEvent): string | undefined {
 }
 
 /** For example "root created user bob (password: set, from 10.0.0.7:50112)". */
-function formatAction(action: AdminAction): string | undefined {
+function formatAction(action: AdminAction, detail: 'withSerials' | undefined): string | undefined {
   const { actor, origin, outcome, object } = action;
   const {
     member = 'a member',
@@ -141,10 +144,20 @@ function formatAction(action: AdminAction): string | undefined {
   if (phrase === undefined) return undefined;
   const result =
     outcome === 'OK' ? phrase.replace(/e? /, 'ed ') : `failed to ${phrase}: ${outcome}`;
-  const details = Object.entries(others)
+  return withDetails(`${actor} ${result}`, [
+    ...formatFields(others, detail),
+    origin && `from ${origin}`,
+  ]);
+}
+
+function formatFields(
+  fields: Readonly<Record<string, string>>,
+  detail: 'withSerials' | undefined,
+): readonly string[] {
+  return Object.entries(fields)
     .filter(([, value]) => value !== 'false' && value !== '')
+    .filter(([field]) => detail || (field !== 'serial' && field !== 'serials'))
     .map(([field, value]) => field.replaceAll('_', ' ') + (value === 'true' ? '' : `: ${value}`));
-  return withDetails(`${actor} ${result}`, [...details, origin && `from ${origin}`]);
 }
 
 function formatSubject(user: string | undefined, role: string | undefined): string {
