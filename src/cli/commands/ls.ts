@@ -142,7 +142,7 @@ async function print(
     return entry.type === 'group' ? { ...entry, prefix: name } : { ...entry, key: name };
   });
   if (run.options.values || run.options.meta) await printEntries(run, relative);
-  else await writeStyledLines(run, layoutColumns(relative, run.stdout.columns ?? 80));
+  else await writeStyledLines(run, layoutColumns(relative, run.stdout.columns || 80));
 }
 
 function nameOf(entry: ListedEntry): string {

@@ -31,7 +31,7 @@ function createProgram({ stdout }: Pick<CommandContext, 'stdout'>): Command {
     .configureOutput({
       writeOut: () => undefined,
       writeErr: () => undefined,
-      getOutHelpWidth: () => (stdout.isTTY ? Math.max(stdout.columns ?? 80, 40) : 80),
+      getOutHelpWidth: () => (stdout.isTTY ? Math.max(stdout.columns || 80, 40) : 80),
       getOutHasColors: () => false,
     });
 }

@@ -170,7 +170,7 @@ async function show(run: Run<typeof flags>, mode: TopMode, dashboard: Dashboard)
   };
   await waitForFirstResponse(text, timeout);
   if (run.options.view === 'clients') await waitForClients(text);
-  const columns = run.stdout.columns ?? defaultColumns;
+  const columns = run.stdout.columns || defaultColumns;
   if (mode === 'once') return printOnce(text, columns);
   if (mode === 'changes') return printChanges(text);
   return printBatch(text, { count, columns, header: quiet ? 'hidden' : 'shown' });

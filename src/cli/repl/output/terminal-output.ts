@@ -36,7 +36,7 @@ export class TerminalOutput {
   ensureNewLine(): void {
     // Output from `watch --exec` bypasses this class, so the cursor may be mid-line even if `#lastLine` is empty. Print
     // a full row of spaces and a carriage return, which moves to a new line only if the cursor was past column 0.
-    const spaces = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
+    const spaces = `${' '.repeat(this.stdout.columns || 80)}\r`;
     this.stdout.write(this.#lastLine === '' ? spaces : '\n');
   }
 
@@ -99,7 +99,7 @@ class WatchedStream extends Writable {
   }
 
   get columns(): number {
-    return this.#target.columns ?? 80;
+    return this.#target.columns || 80;
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
