@@ -39,13 +39,28 @@ export interface LineTerminal {
   readonly hasFullKeys?: boolean;
   /** Called for each line of stdout and stderr. Lines may be wider than `columns` and contain control characters. */
   readonly onLine: (line: Line) => void;
-  /** Called with a failed command's error message. The message is also passed to `onLine`. */
-  readonly onError?: (message: string) => void;
+  /** Called with the facts behind the output, even those that --quiet keeps from `onLine`. */
+  readonly onReport?: ((report: CommandReport) => void) | undefined;
   /** Called for each RPC attempt, with the server that the load balancer picked. */
   readonly onAttempt?: (attempt: AttemptTrace) => void;
   readonly ask?: (question: string) => Promise<string>;
   /** Hands the real terminal over to a command that opens an editor. */
   readonly lend?: (work: () => Promise<number>) => Promise<number>;
+}
+
+/** What a command found or would do, as data. */
+export type CommandReport =
+  | { readonly type: 'error' | 'warning'; readonly message: string }
+  | { readonly type: 'result'; readonly lines: readonly string[] }
+  | { readonly type: 'plan'; readonly changes: readonly PlannedValues[] }
+  /** A revert undoes only part of a command, whose other keys start with `prefix`. */
+  | { readonly type: 'remainder'; readonly prefix: string };
+
+/** A value is undefined where the key does not exist. */
+export interface PlannedValues {
+  readonly key: string;
+  readonly before: Uint8Array | undefined;
+  readonly after: Uint8Array | undefined;
 }
 
 /** The completions of `typed`, the partial word at the end of the line. */

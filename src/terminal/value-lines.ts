@@ -40,6 +40,14 @@ export function resolveValueFormat(value: ValuePreview, format: ValueFormat): Sh
   return asYaml(value, text) === undefined ? 'text' : 'yaml';
 }
 
+/** Whether an edit turns a JSON document into something else. */
+export function isBrokenJson(before: Uint8Array, after: Uint8Array): boolean {
+  const [wasJson, isJson] = [before, after].map(
+    (head) => resolveValueFormat({ head, sizeBytes: head.length }, 'auto') === 'json',
+  );
+  return wasJson === true && !isJson;
+}
+
 /** The lines of a value, laid out for `width` cells, but neither escaped nor wrapped. */
 export function formattedLines(
   value: ValuePreview,

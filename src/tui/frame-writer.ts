@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { graphemesOf, widthOf } from '../terminal/terminal-text.ts';
+import { defaultSize } from './state/state.ts';
 
 // biome-ignore-start lint/suspicious/noControlCharactersInRegex: these match escape sequences
 /** Ink's cursor movements and erasures before a frame. */
@@ -15,7 +16,8 @@ const synchronizedUpdate = ['\x1b[?2026h', '\x1b[?2026l'];
 /**
  * Returns the stream that Ink writes its frames to. Terminals disagree about the width of Indic clusters, emoji and
  * newly assigned characters, so each changed row is drawn at an absolute position with autowrap off. Autowrap is turned
- * on again in the same write, which leaves nothing to restore when the dashboard exits or lends the terminal.
+ * on again in the same write, which leaves nothing to restore when the dashboard exits or lends the terminal. A
+ * serial console reports a size of 0, for which the stream reports the default.
  */
 export function frameWriter(stdout: NodeJS.WriteStream): NodeJS.WriteStream {
   let shown: readonly string[] = [];
@@ -35,6 +37,7 @@ export function frameWriter(stdout: NodeJS.WriteStream): NodeJS.WriteStream {
   };
   return new Proxy(stdout, {
     get: (target, name) => {
+      if (name === 'columns' || name === 'rows') return target[name] || defaultSize[name];
       const value: unknown = name === 'write' ? write : Reflect.get(target, name);
       return typeof value === 'function' ? value.bind(target) : value;
     },

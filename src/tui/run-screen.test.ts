@@ -1,6 +1,14 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { exampleDashboard } from '../../test/support/tui/example-dashboard.ts';
-import { exampleShell, startExampleScreen } from '../../test/support/tui/example-screen.ts';
+import {
+  exampleShell,
+  exampleSource,
+  FakeTerminal,
+  startExampleScreen,
+} from '../../test/support/tui/example-screen.ts';
+import { runScreen } from './run-screen.tsx';
+import { screenText } from './screen/dashboard.tsx';
+import { createDashboardStore } from './state/store.ts';
 
 const looks = {
   color: { colors: 'on', charset: 'unicode' },
@@ -34,6 +42,20 @@ describe('the first frame', () => {
 
 describe('the terminal', () => {
   const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
+
+  it('is taken to be 80x24 if it reports no size', async () => {
+    const terminal = new FakeTerminal(80, 24);
+    Object.assign(terminal.stdout, { columns: 0, rows: 0 });
+    const { stdin, stdout } = terminal;
+    const stop = new AbortController();
+    const ended = runScreen({
+      ...{ store: createDashboardStore(state), source: exampleSource([]), shell: exampleShell([]) },
+      ...{ stdin, stdout, colors: 'off', signal: stop.signal, saveDirectory: '/nonexistent' },
+    });
+    await expect.poll(() => terminal.text()).toBe(screenText(state).trimEnd());
+    stop.abort();
+    await ended;
+  });
 
   it('reports the mouse until M is pressed, except while another program has it', async () => {
     const editor = Promise.withResolvers<number>();

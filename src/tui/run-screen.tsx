@@ -25,13 +25,14 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
   // colors, the dashboard's theme omits them instead.
   const { level } = chalk;
   chalk.level = 1;
+  const frames = frameWriter(stdout);
   const resize = (): void =>
-    store.dispatch({ type: 'resized', columns: stdout.columns, rows: stdout.rows });
+    store.dispatch({ type: 'resized', columns: frames.columns, rows: frames.rows });
   resize();
   stdout.on('resize', resize);
   const screen = render(<Screen options={options} />, {
     stdin,
-    stdout: frameWriter(stdout),
+    stdout: frames,
     exitOnCtrlC: false,
     alternateScreen: true,
     maxFps: 60,
@@ -79,6 +80,8 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
     };
     const keyboard = new Keyboard(options, {
       press: (key, burst) => {
+        // A key that is held while data loads was not typed after a pause.
+        const pressedAtMs = performance.now();
         const act = (): void => {
           if (key !== 'ctrl-c') store.dispatch({ type: 'quitDisarmed' });
           const pasted = rawPaste.textOf(store.getState(), key, burst);
@@ -86,7 +89,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
             dispatchAll(pasteActions(store.getState(), pasted));
             return;
           }
-          const word = words.onKey(store.getState(), key, performance.now());
+          const word = words.onKey(store.getState(), key, pressedAtMs);
           if (word) store.dispatch(word);
           killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());
         };

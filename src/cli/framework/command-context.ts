@@ -4,6 +4,7 @@ import type { ZodType } from 'zod';
 import type { AddressOptions } from '../../client/contexts/resolve-connection.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import type { CommandReport } from '../../terminal/command-shell.ts';
 import type { DashboardHost } from '../../terminal/dashboard-host.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { OptionsOf } from './arguments/flags.ts';
@@ -53,8 +54,8 @@ export interface CommandContext {
   readonly warnings?: Risk[];
   /** Prompts the user. Set only in the dashboard, which owns the terminal. */
   readonly ask?: (question: string) => Promise<string>;
-  /** Receives the message of each reported error. Set only in the dashboard. */
-  readonly onError?: (message: string) => void;
+  /** Receives errors, warnings and results as data. Set only in the dashboard, which builds its dialogs from them. */
+  readonly onReport?: (report: CommandReport) => void;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
   /** Set only when `top` is launched by another command. */

@@ -15,13 +15,13 @@ it.each([
   ['dev', 'see the file', wrapError(noLeader, { hint: 'see the file' })],
   ['serve', 'recover', noLeader],
 ] as const)('the console of %s --top shows the hint "%s"', async (type, hint, error) => {
-  const [show, onError] = [vi.fn(), vi.fn()];
+  const [show, onReport] = [vi.fn(), vi.fn()];
   const stderr = Object.assign(new PassThrough(), { show });
   const dashboardHost = { type, welcome: [], control: vi.fn() };
-  await reportError(error, { ...commandContext([]), stderr, dashboardHost, onError });
+  await reportError(error, { ...commandContext([]), stderr, dashboardHost, onReport });
   expect(show).toHaveBeenCalledWith([
     plain('mokv: it failed', 'bad'),
     plain(`hint: ${hint}`, 'dim'),
   ]);
-  expect(onError).toHaveBeenCalledWith('it failed');
+  expect(onReport).toHaveBeenCalledWith({ type: 'error', message: 'it failed' });
 });

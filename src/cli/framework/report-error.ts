@@ -24,10 +24,10 @@ export async function reportError(
   context: CommandContext,
   report: Report = reportFor(undefined),
 ): Promise<number> {
-  const { stderr, environment, dashboardHost, onError } = context;
+  const { stderr, environment, dashboardHost, onReport } = context;
   const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
   const { text, exit, hasHint } = errorReport(shown, environment, report);
-  onError?.(redactSecrets(asMokvError(error).message));
+  onReport?.({ type: 'error', message: redactSecrets(asMokvError(error).message) });
   if (stderr.show === undefined || report.json) await write(stderr, text);
   else {
     const lines = text.trimEnd().split('\n');

@@ -29,6 +29,7 @@ export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefin
     found.find(() => isStrict(run.environment));
   if (refused) throw refusal(refused);
   for (const risk of found) {
+    run.onReport?.({ type: 'warning', message: risk.message });
     // Even with --quiet, a question must not come without its warning.
     if (run.options.quiet && safetyChecks[risk.check] === 'mistake' && !canAsk(run)) continue;
     if (!isInteractive(run)) run.warnings?.push(risk);

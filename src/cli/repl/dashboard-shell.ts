@@ -96,7 +96,7 @@ class ConsoleShell implements CommandShell {
           return Object.assign(noInput('stdin is not available in the dashboard'), { isTTY: true });
         },
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
-        onError: (message) => this.#terminal?.onError?.(message),
+        onReport: (report) => this.#terminal?.onReport?.(report),
       },
       connection,
       settings,

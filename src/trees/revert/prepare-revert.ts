@@ -42,6 +42,8 @@ export interface PreparedRevert extends RevertPlan {
   readonly reversal: Reversal;
   /** Warnings about parts of the original command that are not undone. */
   readonly remainder: readonly Warning[];
+  /** If there are such parts, the prefix to select in order to undo the whole command. */
+  readonly wholePrefix: string | undefined;
 }
 
 /** Plans the revert, and checks whether it changes more or less than the user expects. */
@@ -80,7 +82,15 @@ export async function prepareRevert(
     ...remainder.filter((one) => 'check' in one),
   ];
   const warnings = remainder.filter((one) => !('check' in one));
-  return { ...planned, plan: { ...plan, risks }, scope, reversal, remainder: warnings };
+  const wholePrefix = remainder[0]?.wholePrefix;
+  return {
+    ...planned,
+    plan: { ...plan, risks },
+    scope,
+    reversal,
+    remainder: warnings,
+    wholePrefix,
+  };
 }
 
 async function checkReadable({ client, call }: TreeContext, { range }: Scope): Promise<void> {

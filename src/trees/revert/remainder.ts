@@ -30,14 +30,14 @@ interface Revert {
   readonly force: boolean;
 }
 
+/** `wholePrefix` covers all keys of the command. It is empty, unless the user cannot read them all. */
+type Remainder = (Warning | Risk) & { readonly wholePrefix?: string | undefined };
+
 /**
  * Returns warnings about changes that the revert does not undo, each with a command that would. A warning is a `Risk` if
  * the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
  */
-export function checkRemainder(
-  context: RevertContext,
-  revert: Revert,
-): Promise<(Warning | Risk)[]> {
+export function checkRemainder(context: RevertContext, revert: Revert): Promise<Remainder[]> {
   const last = revert.reversal.undone.at(-1);
   return last ? checkUndoRemainder(context, revert, last) : renamesSince(context, revert);
 }
@@ -46,7 +46,7 @@ async function checkUndoRemainder(
   context: RevertContext,
   { scope, reversal, plan, force }: Revert,
   last: Revision,
-): Promise<(Warning | Risk)[]> {
+): Promise<Remainder[]> {
   const { revision, author } = last;
   const span = author?.changeset
     ? { from: baseRevisionOf(author.changeset) + 1 }
@@ -71,12 +71,15 @@ async function checkUndoRemainder(
   const lost = findRenameSources(changes, rest, replaced);
   const restScope = isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest);
   const command = context.suggest('revert', restScope, undoTargetOf(last));
+  const wholePrefix = wholePrefixOf(changes, isComplete);
   if (force || !isTreeMove(lost, replaced)) {
     const message = `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`;
-    return [{ message, hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}` }];
+    return [
+      { message, hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`, wholePrefix },
+    ];
   }
   const fix = isComplete ? 'undo the whole rename' : 'restore the original keys';
-  return [renameRisk(revision, lost, `${fix}: ${command}`)];
+  return [{ ...renameRisk(revision, lost, `${fix}: ${command}`), wholePrefix }];
 }
 
 function renameRisk(revision: number, lost: readonly KeyChange[], fix: string): Risk {
@@ -195,10 +198,17 @@ function deletedKeys({ changes }: Plan): Set<string> {
  * be able to revert a wider prefix.
  */
 function narrowestScope(changes: readonly KeyChange[]): Scope {
-  const common = commonPrefix(changes.map(({ key }) => key));
-  if (changes.length === 1) return { key: common, range: singleKeyRange(common) };
-  const tree = /^.*[/:._-]/s.exec(common)?.[0];
-  return { range: underPrefix(tree ?? 'PREFIX') };
+  const [only, other] = changes;
+  if (only && !other) return { key: only.key, range: singleKeyRange(only.key) };
+  return { range: underPrefix(commonFolder(changes) ?? 'PREFIX') };
+}
+
+function wholePrefixOf(changes: readonly KeyChange[], isComplete: boolean): string | undefined {
+  return isComplete ? '' : commonFolder(changes);
+}
+
+function commonFolder(changes: readonly KeyChange[]): string | undefined {
+  return /^.*[/:._-]/s.exec(commonPrefix(changes.map(({ key }) => key)))?.[0];
 }
 
 function changedKeysText(changes: readonly KeyChange[]): string {

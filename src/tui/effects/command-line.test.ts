@@ -36,7 +36,9 @@ it('keeps its prompt, commands and output', async () => {
   await at.press(esc);
   await at.shows('q quit');
   await at.press('j');
-  expect(await at.shows('▸users/')).toContain('output of get a');
+  expect(await at.shows('▸users/')).toMatch(/Console.*\n│ > count {2}output of count +│\n╰/);
+  await at.press(':');
+  await at.shows('output of get a');
 });
 
 it('shows the folder of cd, and applies it only to typed lines', async () => {
@@ -56,9 +58,9 @@ it('shows the folder of cd, and applies it only to typed lines', async () => {
   await at.press(':cd cfg\r');
   await at.shows('cfg/> ');
   await at.press(esc);
-  await at.shows('cfg/> press :');
+  await at.shows('output of cd');
   await at.press('Wd');
-  await at.shows('output of delete');
+  await at.shows('impact of delete');
   await at.press('\x1b[C\r');
   await expect.poll(() => ran).toEqual(['cd false', 'delete true', 'delete true']);
 });
@@ -161,6 +163,22 @@ it.each([
   await at.press(`${line}\r`);
   await expect.poll(() => at.asked).toEqual([`run ${line}`]);
   expect(at.store.getState().ui).toMatchObject({ writes, keys });
+});
+
+it.each(['ljh', 'lljjkkhh', 'jlkh1l2h', 'gGgG', 'ujjkkhl', 'lsjj', 'b  [] '])(
+  'never moves the navigation keys %j to the console',
+  async (keys) => {
+    const prompts = new Set<unknown>();
+    at.store.subscribe(() => prompts.add(at.store.getState().ui.prompt?.text));
+    await at.press(`jj${keys}${esc}`, ':last\r');
+    await at.shows('output of last');
+    expect([...prompts].filter((text) => !'last'.startsWith(`${text ?? ''}`))).toEqual([]);
+  },
+);
+
+it.each(['k delete a', 'hdel a b'])('does not run the end of %j as a command', async (line) => {
+  await at.press(`jj${line}\r`);
+  await expect.poll(() => at.asked).toEqual([`run ${line}`]);
 });
 
 it.each(['git rm a', 'ctx rm a'])('runs no part of %j', async (line) => {

@@ -1,5 +1,5 @@
 import { serialQueue } from '../../shared/async/serial-queue.ts';
-import type { LineTerminal } from '../../terminal/command-shell.ts';
+import type { CommandReport, LineTerminal } from '../../terminal/command-shell.ts';
 import { startRecall } from '../../terminal/editor/history-recall.ts';
 import { textToComplete, withCompletion } from '../../terminal/editor/menu.ts';
 import type { KeyPress } from '../../terminal/input/key-press.ts';
@@ -11,9 +11,10 @@ import {
   screenCommands,
 } from '../input/screen-commands.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
-import type { Change } from '../state/changes.ts';
+import { previewLines } from '../state/change-preview.ts';
+import { type Change, undoCommand } from '../state/changes.ts';
 import { commandLine, consoleColumns } from '../state/reduce-console.ts';
-import { changesBlockedReason, readOnlyReason } from '../state/selectors.ts';
+import { changesBlockedReason, readOnlyReason, showsValues } from '../state/selectors.ts';
 import type { Prompt } from '../state/state.ts';
 import { reportFailure } from './drafts.ts';
 import { Route } from './route.ts';
@@ -69,31 +70,40 @@ export class CommandLine {
 
   /** Opens the confirmation dialog for a change and loads a preview of its impact. */
   async propose(change: Change): Promise<void> {
-    const { store, shell } = this.#options;
+    const { store } = this.#options;
     if (this.#rejectIfBlocked()) return;
     store.dispatch({ type: 'changeProposed', change });
-    const { previewCommand: line } = change;
-    if (line === undefined) return;
-    const cost: Line[] = [];
-    const preview = new AbortController();
-    const asked = this.#runQueued(() =>
-      shell.run(line, { ...this.#terminal(cost, preview.signal), hasFullKeys: true }),
-    );
-    this.#preview = preview;
-    await asked;
-    store.dispatch({ type: 'costReceived', change, cost });
+    if (change.previewCommand === undefined) return;
+    const previewOf = (reports: readonly CommandReport[]): readonly Line[] =>
+      previewLines(reports, showsValues(store.getState()));
+    const reports = await this.#dryRun(change.previewCommand);
+    const offer = { change, preview: previewOf(reports) };
+    store.dispatch({ type: 'offersLoaded', offers: [offer] });
+    const prefix = reports.find((one) => one.type === 'remainder')?.prefix;
+    const { dialog } = store.getState().ui;
+    const isOpen = dialog?.type === 'confirm' && dialog.offers[0] === offer;
+    if (!isOpen || prefix === undefined || change.undoes === undefined) return;
+    const all = await this.#dryRun(undoCommand(change.undoes, prefix).previewCommand);
+    const keys = all.find((one) => one.type === 'plan')?.changes.length;
+    const whole = { change: undoCommand(change.undoes, prefix, keys), preview: previewOf(all) };
+    store.dispatch({ type: 'offersLoaded', offers: [offer, whole] });
   }
 
-  async apply({ command, retry, selectAfter }: Change, draft: Prompt | undefined): Promise<void> {
+  async apply(change: Change, draft: Prompt | undefined): Promise<void> {
+    const { command, retry, selectAfter, doneText } = change;
     const { store, shell } = this.#options;
     if (this.#rejectIfBlocked()) return;
     // Add the command to the in-memory history so that the user can retry it. The command contains the key's value, so
     // prefix it with a space, which keeps it out of the history file.
     if (retry !== undefined) await shell.history.add(` ${retry}`);
-    const errors: string[] = [];
-    const exitCode = await this.#runQueued(() => this.#runInShell(command, true, errors));
-    if (exitCode !== 0) await reportFailure(this.#options, draft, errors[0] ?? 'interrupted');
-    else if (selectAfter !== undefined) store.dispatch({ type: 'keyShown', key: selectAfter });
+    let failure: string | undefined;
+    const onReport = (report: CommandReport): void => {
+      if (report.type === 'error') failure ??= report.message;
+    };
+    const exitCode = await this.#runQueued(() => this.#runInShell(command, onReport));
+    if (exitCode !== 0) return reportFailure(this.#options, draft, failure ?? 'interrupted');
+    if (selectAfter !== undefined) store.dispatch({ type: 'keyShown', key: selectAfter });
+    if (doneText !== undefined) store.dispatch(showNotice('info', doneText));
   }
 
   stop(): void {
@@ -150,6 +160,21 @@ export class CommandLine {
     return true;
   }
 
+  async #dryRun(line: string): Promise<readonly CommandReport[]> {
+    const reports: CommandReport[] = [];
+    const preview = new AbortController();
+    const running = this.#runQueued(() =>
+      this.#options.shell.run(line, {
+        ...this.#terminal([], preview.signal),
+        hasFullKeys: true,
+        onReport: (report) => void reports.push(report),
+      }),
+    );
+    this.#preview = preview;
+    await running;
+    return reports;
+  }
+
   #runQueued(run: () => Promise<number>): Promise<number> {
     // Cancel the preview command of a confirmation dialog that has since closed. If the cluster has no leader, the
     // preview would hang and block the command queue.
@@ -167,7 +192,9 @@ export class CommandLine {
     };
   }
 
-  async #runInShell(line: string, hasFullKeys = false, errors?: string[]): Promise<number> {
+  /** @param onReport Set for a shortcut's command, as opposed to a typed one. */
+  async #runInShell(line: string, onReport?: (report: CommandReport) => void): Promise<number> {
+    const hasFullKeys = onReport !== undefined;
     const { store, shell, source } = this.#options;
     const waiting: Line[] = [];
     const flush = (): void => {
@@ -209,7 +236,7 @@ export class CommandLine {
         ...this.#terminal(waiting, signal),
         hasFullKeys,
         ask,
-        onError: (message) => errors?.push(message),
+        onReport,
         onAttempt: (attempt) => route.add(attempt),
         lend: (work) => this.#control.lend(work).finally(() => route.restart()),
       });

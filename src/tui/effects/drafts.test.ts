@@ -20,9 +20,9 @@ it.each([
     {
       shell: {
         ...exampleShell([]),
-        run: async (line, { onError }) => {
+        run: async (line, { onReport }) => {
           lines.push(line);
-          onError?.('it went wrong');
+          onReport?.({ type: 'error', message: 'it went wrong' });
           return 1;
         },
       },

@@ -52,19 +52,18 @@ async function afterFailure(
     const { value, revision } = await source.readValue(purpose.key);
     if (revision <= (purpose.revision ?? 0)) return unchanged;
     const what = purpose.revision === undefined ? 'already exists' : 'has changed';
-    const shown = showsValues(store.getState())
-      ? previewText(createPreview(value, limits.previewBytes))
-      : '(hidden)';
+    const stored = showsValues(store.getState()) ? value : undefined;
+    const shown = stored ? previewText(createPreview(stored, limits.previewBytes)) : '(hidden)';
     const notes = [
       `Not saved: the key ${what}. Confirm again to overwrite revision ${revision}.`,
       `Current value: ${shown}`,
     ];
-    return { ...purpose, revision, notes };
+    return { ...purpose, revision, stored, notes };
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
     if (error.code !== 'NOT_FOUND' || purpose.revision === undefined) return unchanged;
     const notes = ['Not saved: the key was deleted. Confirm again to create it.'];
-    return { ...purpose, revision: undefined, notes };
+    return { ...purpose, revision: undefined, stored: undefined, notes };
   }
 }
 

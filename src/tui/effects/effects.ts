@@ -105,7 +105,8 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
   // Don't replace a prompt that the user opened while the value was loading.
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();
-  store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });
+  const purpose = { type: 'value', key, revision, stored: value } as const;
+  store.dispatch({ type: 'promptOpened', purpose, text });
 }
 
 /** Saves the screen as text and the cluster state as JSON. Returns the text file's path. */

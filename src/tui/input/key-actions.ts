@@ -4,7 +4,13 @@ import { detailText, linesPerVersion } from '../screen/detail-text.ts';
 import { contentArea, detailArea, isTiny } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
 import { interruptVerb, listedVersions } from '../state/selectors.ts';
-import type { Confirmation, DashboardState, Dialog, Setup } from '../state/state.ts';
+import {
+  type Confirmation,
+  type DashboardState,
+  type Dialog,
+  type Setup,
+  shownOffer,
+} from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { listActions } from './list-keys.ts';
 import { movementOf } from './movement-keys.ts';
@@ -57,22 +63,31 @@ function confirmActions(
   if (key === 'enter') return answerActions(state, dialog);
   const { setup } = state;
   const { typed } = dialog;
+  const to = isCharacter(key) ? undefined : movementOf(key);
+  if (to !== undefined) return [scrolledAction(state, 'confirm', to)];
+  if (key === 'right' || key === 'left') return [stepButton(dialog, key === 'right' ? 1 : -1)];
   // If a character arrives while the dialog is confirming unsaved input, require the user to select Confirm or Cancel
   // explicitly. The character may belong to a multiline paste that is still arriving, which would otherwise dismiss the
   // dialog and be silently lost.
   if (!setup.isProduction && isCharacter(key) && state.ui.prompt !== undefined)
     return [{ type: 'answerChosen', choice: 'required' }];
   if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))
-    return [{ type: 'answerChosen', choice: key === 'right' ? 'confirm' : 'cancel' }];
+    return [{ type: 'answerChosen', choice: 'cancel' }];
   return [
     { type: 'answerTyped', text: key === 'backspace' ? typed.replace(/.$/u, '') : typed + key },
   ];
 }
 
-function answerActions(
-  { setup, ui }: DashboardState,
-  { change, choice, typed }: Confirmation,
-): readonly KeyAction[] {
+/** Selects the next or previous button. Cancel is the leftmost. */
+function stepButton({ choice, offers, offered }: Confirmation, by: 1 | -1): KeyAction {
+  const next = Math.min((choice === 'confirm' ? offered : -1) + by, offers.length - 1);
+  return next < 0
+    ? { type: 'answerChosen', choice: 'cancel' }
+    : { type: 'answerChosen', choice: 'confirm', offered: next };
+}
+
+function answerActions({ setup, ui }: DashboardState, dialog: Confirmation): readonly KeyAction[] {
+  const { choice, typed } = dialog;
   switch (choice) {
     case 'none':
     case 'required':
@@ -85,7 +100,7 @@ function answerActions(
       return [
         { type: 'dismissed' },
         { type: 'promptAccepted' },
-        effect({ type: 'make', change, draft: ui.prompt }),
+        effect({ type: 'make', change: shownOffer(dialog).change, draft: ui.prompt }),
       ];
   }
 }

@@ -187,7 +187,6 @@ describe('keys', () => {
     const { press, asked, shows, store } = await start({ writes: 'on' });
     await press('j', 't');
     await shows('Transfer leadership to n2?');
-    await shows('> leader transfer n2');
     await press(enter);
     expect(store.getState().ui.dialog).toBeUndefined();
     expect(asked).toEqual([]);
@@ -198,7 +197,7 @@ describe('keys', () => {
     await press('jj', 'x');
     await shows('Remove n3 from the cluster');
     await press('jj', enter);
-    await shows('output of member remove -y --dry-run n3');
+    await shows('impact of member remove -y --dry-run n3');
     await press(confirm);
     await shows('output of member remove -y n3');
     expect(asked).toEqual(['run member remove -y --dry-run n3', 'run member remove -y n3']);
@@ -278,7 +277,8 @@ describe('keys', () => {
     await at.press('u');
     await at.shows('Revert greeting to revision 17?');
     await at.press(confirm);
-    await expect.poll(() => at.asked).toContain('run revert -y --to 17 --if-rev 30 greeting');
+    await expect.poll(() => at.asked).toContain('run revert -y -q --to 17 --if-rev 30 greeting');
+    await at.shows('reverted greeting to revision 17');
   });
 
   it('show the diff of a version, undo it, and return to the version', async () => {
@@ -292,7 +292,7 @@ describe('keys', () => {
     await at.press('v');
     await at.shows('- secret');
     await at.press('u');
-    await at.shows('revert -y --undo 29 --force --if-rev 30 greeting');
+    await at.shows('revert -y -q --undo 29 --force --if-rev 30 --dry-run');
     await at.press('\x03', enter);
     await at.shows('> rev 29');
   });

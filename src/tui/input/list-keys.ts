@@ -1,4 +1,5 @@
 import { formatEvent } from '../../shared/events/format-event.ts';
+import { collapseElections, formatRepeats } from '../../shared/events/repeated-elections.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { newEditor } from '../../terminal/editor/editor-state.ts';
@@ -11,6 +12,7 @@ import { nodeChanges } from '../state/changes.ts';
 import { buildList, selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { keysQuery, openChange, shownTimeline } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
+import { formatEntry } from '../timeline/entry-text.ts';
 import { devKeyActions } from './dev-keys.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { movementOf } from './movement-keys.ts';
@@ -39,7 +41,7 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
 }
 
 /** Shortcuts that send the selected key's name to the cluster. They are unavailable if the name is not valid UTF-8. */
-const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTdu']);
+const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'lwyeiCRTdu']);
 
 const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
   ['q', effect({ type: 'quit' })],
@@ -47,7 +49,6 @@ const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>(
   ['tab', { type: 'viewStepped', by: 1 }],
   ['shift-tab', { type: 'viewStepped', by: -1 }],
   ['?', { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } }],
-  ['h', { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } }],
   [':', { type: 'promptOpened', purpose: { type: 'command' }, text: '' }],
   ['m', { type: 'promptOpened', purpose: { type: 'since' }, text: '' }],
 
@@ -70,7 +71,9 @@ type KeyHandler = (state: DashboardState) => readonly KeyAction[] | undefined;
 const actionsByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler>([
   ['enter', openActions],
   ['right', openActions],
+  ['l', openActions],
   ['left', backActions],
+  ['h', backActions],
   ['backspace', backActions],
   ['/', filterActions],
   ['s', sortActions],
@@ -125,15 +128,16 @@ function backActions({ ui }: DashboardState): readonly KeyAction[] {
 function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
   const entry = shownTimeline(state).find((one) => one.id === id);
   if (entry === undefined) return [];
-  const reports = entry.events.map((event) => [
-    ...plain(`${formatTimeOfDay(event.timeMs)} ${event.seenBy.join(' ')}: `, 'dim'),
-    ...plain(formatEvent(event)),
+  const rows = collapseElections(entry.events.toReversed(), ({ seenBy }) => seenBy.join());
+  const reports = rows.map((row) => [
+    ...plain(`${formatTimeOfDay(row.event.timeMs)} ${row.event.seenBy.join(' ')}: `, 'dim'),
+    ...plain(formatEvent(row.event, 'withSerials') + formatRepeats(row)),
   ]);
   return [
     {
       type: 'consoleNoted',
       title: plain(formatTimeOfDay(entry.timeMs), 'strong'),
-      lines: [plain(entry.text, entry.tone), ...reports],
+      lines: [[formatEntry(entry)], ...reports.reverse()],
     },
   ];
 }

@@ -14,6 +14,7 @@ import { deleteKey } from '../state/changes.ts';
 import { selectedIdOf } from '../state/lists.ts';
 import { hasConsoleFocus, keysQuery } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
+import { withUi } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
 import { mouseActions } from './mouse-actions.ts';
 
@@ -50,8 +51,8 @@ function withManyKeys(state: DashboardState): DashboardState {
   return arrive(state, exampleNowMs, [{ type: 'keys', value }]);
 }
 
-it('finds the third pane of a row on a wide screen', () => {
-  const wide = exampleDashboard({ size: { columns: 200, rows: 50 } });
+it('finds the second pane of a row', () => {
+  const wide = withUi(exampleDashboard({ size: { columns: 200, rows: 50 } }), { view: 'nodes' });
   const { row } = cellOf(wide, '[3] Events');
   const click = { type: 'click', row: row + 1, column: 195 } as const;
   expect(mouseActions(wide, click).reduce(reduce, wide).ui.view).toBe('events');
@@ -78,18 +79,18 @@ it('leaves a clicked row under the pointer', () => {
 });
 
 it('scrolls the pane under the pointer without moving the focus', () => {
-  const printed = reduce(withManyKeys(small), {
+  const state = reduce(withUi(withManyKeys(small), { view: 'nodes' }), {
     type: 'consoleNoted',
     title: plain('note'),
     lines: Array.from({ length: 30 }, (_, at) => plain(`row ${at + 1}.`)),
   });
-  const state = reduce(printed, { type: 'viewChosen', view: 'nodes' });
-  const scrolled = ['row 1.', 'key11', 'line 1.'].reduce(
+  expect(screenText(point(state, 'wheelDown', 'row 1.'))).toMatch(/Console.*\n│ row 3\./);
+  const scrolled = ['key11', 'line 1.'].reduce(
     (next, text) => point(next, 'wheelDown', text),
     state,
   );
   expect(scrolled.ui).toMatchObject({ view: 'nodes', prompt: undefined });
-  expect(screenText(scrolled)).toMatch(/│ line 4\.[\s\S]*▸key11[\s\S]*Console.*\n│ row 3\./);
+  expect(screenText(scrolled)).toMatch(/│ line 4\.[\s\S]*▸key11/);
   expect(screenText(scrolled)).not.toContain('line 3.');
 });
 

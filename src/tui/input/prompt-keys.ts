@@ -125,10 +125,10 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
         effect({ type: 'checkNewName', key: text }),
       ];
     case 'value': {
-      const { key, revision } = purpose;
+      const { key, revision, stored } = purpose;
       // Empty input opens the editor. An empty value must be set explicitly, in the editor or with `set KEY ''`.
       if (text === '') return [propose({ ...editKey(key, showsValues(state)), selectAfter: key })];
-      return [propose(setKey(key, text, revision))];
+      return [propose(setKey(key, text, revision, stored))];
     }
     case 'copy':
     case 'rename':

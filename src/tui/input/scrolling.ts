@@ -1,3 +1,4 @@
+import { confirmationText } from '../screen/confirmation-text.ts';
 import { detailText } from '../screen/detail-text.ts';
 import { helpLines } from '../screen/help-pane.tsx';
 import { computeBands } from '../screen/layout.ts';
@@ -27,6 +28,10 @@ export function scrolledAction(
         from: dialog?.type === 'help' ? dialog.scroll : 0,
         lines: helpLines.length,
       };
+    case 'confirm': {
+      const text = dialog?.type === 'confirm' ? confirmationText(state, dialog) : undefined;
+      return { ...action, from: 0, lines: 0, ...text?.scrolling };
+    }
     case 'detail': {
       const text = detail && detailText(state, detail);
       return { ...action, from: text?.scroll ?? 0, lines: text?.lines.length ?? 0 };

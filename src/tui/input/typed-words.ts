@@ -8,15 +8,18 @@ const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
 /**
  * Common commands. If the user types one while a pane has focus, the input moves to the console after the first two
- * letters. Other commands are recognized only after a space or Enter.
+ * letters, or three if the first is a navigation key. Other commands are recognized only after a space or Enter.
  */
 const common =
-  'get set delete list edit events exists ls put rm watch status help history lease member version';
-const commandPrefixes = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));
+  'get set delete list edit events exists put rm watch status help history lease member version';
+const commandPrefixes = new Set(`${common} ${common.toUpperCase()}`.match(/\b[ghlG]?\w\w/g));
+
+/** These keys never count as text, however many the user presses. */
+const navigationKeys = /^[hjklgG\d [\]]$/;
 
 /**
  * Shortcut keys that a user may press just before typing a command. They are skipped when matching command names, so
- * `jget` matches `get`. Other leading characters are not skipped, so `undelete` does not match `delete`.
+ * `jget` matches `get`. Other leading characters are not skipped, so `undelete` and `hdel` do not match `delete`.
  */
 const leadingKeys = /^[jkW\d]$/;
 
@@ -47,20 +50,24 @@ export class TypedWords {
     const { ui } = state;
     if (atMs - this.#atMs > limits.pauseMs) this.reset();
     this.#atMs = atMs;
-    if (!ui.dialog && !ui.prompt && isCharacter(key)) {
-      this.#isText ||= keyActions(state, key).length === 0;
-      const last = this.#words.at(-1);
-      if (last === undefined || leadingKeys.test(last.text))
-        this.#words = [
-          ...this.#words.filter(({ text }) => /^[kW]$/.test(text)),
-          { text: '', before: ui },
-        ];
-    }
+    if (!ui.dialog && !ui.prompt && isCharacter(key)) this.#startWord(state, key);
     const word = this.#find(state, key);
     if (word || !(isCharacter(key) || key === 'tab' || key === 'backspace')) this.reset();
     if (isCharacter(key))
       this.#words = this.#words.map((one) => ({ ...one, text: one.text + key }));
     return word && { type: 'promptClaimed', ...word };
+  }
+
+  /** Notes a key that a pane receives, which may be the first of a word. */
+  #startWord(state: DashboardState, key: KeyPress): void {
+    const isNavigation = navigationKeys.test(key);
+    this.#isText ||= !isNavigation && keyActions(state, key).length === 0;
+    const last = this.#words.at(-1);
+    const word = { text: '', before: state.ui };
+    // A space would cut off the first word of a line such as `k delete pod`.
+    if (isNavigation && key !== ' ' && navigationKeys.test(last?.text ?? '')) this.#words = [word];
+    else if (last === undefined || leadingKeys.test(last.text))
+      this.#words = [...this.#words.filter(({ text }) => /^[kW]$/.test(text)), word];
   }
 
   #find(state: DashboardState, key: KeyPress): Word | undefined {
@@ -74,9 +81,9 @@ export class TypedWords {
           )
         : commandPrefixes.has(text + key) && !isName,
     );
-    const letters = (this.#words.at(-1)?.text.length ?? 0) + 1;
-    const isText =
-      this.#isText && isCharacter(key) && !leadingKeys.test(key) && letters >= limits.textLetters;
+    const typed = [...(this.#words.at(-1)?.text ?? ''), key];
+    const letters = typed.filter((one) => !navigationKeys.test(one)).length;
+    const isText = this.#isText && isCharacter(key) && letters >= limits.textLetters;
     return command ?? (isText ? this.#words[0] : undefined);
   }
 

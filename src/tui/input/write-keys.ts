@@ -65,13 +65,13 @@ function onKey(handler: (key: string, state: DashboardState) => KeyAction): KeyH
 function revertAction(key: string, state: DashboardState): KeyAction {
   const { detail } = state.ui;
   const open = openChange(state);
-  if (open) return propose(undoChange(open, lastRevision(state, open), showsValues(state)));
+  if (open) return propose(undoChange(open, lastRevision(state, open)));
   const selected = detail?.type === 'key' ? detail.selected : undefined;
   const [last] = listedVersions(state);
   if (last === undefined) return showNotice('info', 'no earlier version found');
   if (selected === undefined || selected === last.revision)
     return selectFirst('an earlier version (Down arrow)');
-  return propose(revertKey(key, selected, last.revision, showsValues(state)));
+  return propose(revertKey(key, selected, last.revision));
 }
 
 function deleteAction(state: DashboardState): KeyAction {

@@ -2,7 +2,7 @@ import type { Author, WatchEvent } from '../../client/kv-api.ts';
 import { formatTime, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type Column, numberColumn, textColumn } from './table.ts';
+import { type Column, nameColumn, numberColumn, textColumn } from './table.ts';
 
 /** Selects the changes to watch. */
 export interface WatchQuery {
@@ -74,10 +74,10 @@ export function changeColumns(
   return [
     { name: 'TIME', align: 'left', hideOrder: 5, text: time, sortKey: ({ revision }) => revision },
     numberColumn('REV', 2, ({ revision }) => revision),
-    textColumn('USER', 4, ({ author }) => author?.user || '-', { flexible: { min: 9 } }),
+    nameColumn('USER', 6, ({ author }) => author?.user || '-'),
     textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
-    { name: 'KEY', align: 'left', hideOrder: 0, flexible: { min: 20 }, text: ({ key }) => key },
-    textColumn('VALUE', 6, ({ after }) => textOf(after), { flexible: { min: 22 } }),
+    nameColumn('KEY', 0, ({ key }) => key, { shorten: 'middle' }),
+    textColumn('VALUE', 4, ({ after }) => textOf(after), { flexible: { min: 10 } }),
     textColumn('OLD', 3, ({ before }) => textOf(before), {
       flexible: { min: 22 },
       tone: () => 'dim',

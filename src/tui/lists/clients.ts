@@ -8,7 +8,7 @@ import {
   formatSize,
 } from '../../shared/text/quantity.ts';
 import { type HotKey, type KeyTarget, targetText } from './hot-keys.ts';
-import { type Column, numberColumn, textColumn } from './table.ts';
+import { type Column, nameColumn, numberColumn, textColumn } from './table.ts';
 
 /** The load of each client across the cluster. */
 export interface Clients {
@@ -84,12 +84,12 @@ export function clientText({ id, name }: ClientRow): string {
 }
 
 export const clientColumns: readonly Column<ClientRow>[] = [
-  textColumn('USER', 0, ({ id, name }) => (name ? userText(name) : id), {
+  nameColumn('USER', 0, ({ id, name }) => (name ? userText(name) : id), {
     flexible: { min: 10 },
     tone: ({ name }) => (name ? 'normal' : 'strong'),
   }),
   textColumn('ADDRESS', 0, ({ name }) => name?.host ?? '', { flexible: { min: 15 } }),
-  textColumn('PROGRAM', 0, ({ name }) => name?.program ?? '', { flexible: { min: 12 } }),
+  nameColumn('PROGRAM', 0, ({ name }) => name?.program ?? ''),
   textColumn('API', 3, ({ apis }) => apis.join(',')),
   numberColumn('CONNS', 2, ({ connections }) => connections, formatCount),
   numberColumn('REQ/s', 0, ({ perSecond }) => perSecond?.requests, formatRate),
@@ -97,7 +97,7 @@ export const clientColumns: readonly Column<ClientRow>[] = [
   numberColumn('OUT/s', 9, ({ perSecond }) => perSecond?.sentBytes, formatSize),
   {
     ...numberColumn('ERR/s', 6, ({ perSecond }) => perSecond?.errors || undefined, formatRate),
-    tone: ({ perSecond }) => (perSecond?.errors ? 'bad' : 'normal'),
+    tone: ({ perSecond }) => (perSecond?.errors ? 'warning' : 'normal'),
   },
   numberColumn(
     'P99',
@@ -113,7 +113,7 @@ export const clientColumns: readonly Column<ClientRow>[] = [
 export function costlyColumns(nowMs: number): readonly Column<CostlyRow>[] {
   return [
     numberColumn('AGO', 6, ({ endedAtMs }) => Math.max(nowMs - endedAtMs, 0), formatAge),
-    textColumn('USER', 7, ({ name }) => (name ? userText(name) : otherClients), {
+    nameColumn('USER', 7, ({ name }) => (name ? userText(name) : otherClients), {
       flexible: { min: 8 },
     }),
     textColumn('ADDRESS', 4, ({ name }) => name?.host ?? ''),
@@ -122,7 +122,7 @@ export function costlyColumns(nowMs: number): readonly Column<CostlyRow>[] {
     numberColumn('COUNT', 3, (row) => row.count, formatCount),
     textColumn('NODE', 1, ({ nodeId }) => nodeId),
     textColumn('OP', 5, ({ target }) => target?.operation ?? ''),
-    textColumn('KEYS', 0, keysText, { flexible: { min: 10 }, shorten: 'middle' }),
+    nameColumn('KEYS', 0, keysText, { flexible: { min: 10 }, shorten: 'middle' }),
   ];
 }
 

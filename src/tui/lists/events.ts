@@ -2,7 +2,6 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { WireEvent } from '../../shared/events/cluster-event.ts';
 import { formatEvent, withDetails } from '../../shared/events/format-event.ts';
 import { formatTimeOfDay, formatTtl } from '../../shared/text/quantity.ts';
-import type { Tone } from '../../terminal/styled-text.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
 
@@ -15,14 +14,6 @@ export interface EventRow extends WireEvent {
   readonly seenBy: readonly string[];
   /** The reports that were merged into this event, which have their own times and fields. */
   readonly merged?: readonly EventRow[];
-}
-
-/** Splits a merged event into one report per node. */
-export function reportsOf(event: EventRow): readonly EventRow[] {
-  return event.seenBy.map(
-    (node) =>
-      event.merged?.find(({ seenBy }) => seenBy[0] === node) ?? { ...event, seenBy: [node] },
-  );
 }
 
 export function toEventRow(event: mokv.v1.ClusterEvent): EventRow {
@@ -54,23 +45,4 @@ export function formatSpan(ms: number): string {
 /** Whether the event is a notice that a busy node repeats every few seconds. */
 export function isRoutine({ type, fields }: EventRow): boolean {
   return type === 'snapshot' || (type === 'slow' && fields?.code !== 'stalled');
-}
-
-export function eventTone({ type }: EventRow): Tone {
-  switch (type) {
-    case 'alarm':
-    case 'member-failed':
-      return 'bad';
-    case 'denied':
-    case 'slow':
-    case 'election':
-    case 'step-down':
-    case 'drain':
-      return 'warning';
-    case 'leader':
-    case 'transfer':
-      return 'leader';
-    default:
-      return 'normal';
-  }
 }

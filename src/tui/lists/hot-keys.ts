@@ -1,7 +1,7 @@
 import { loadOf } from '../../shared/cluster/client-load.ts';
 import { formatCount, formatRate } from '../../shared/text/quantity.ts';
 import { foldersOf } from './keys.ts';
-import { type Column, textColumn } from './table.ts';
+import { type Column, nameColumn, textColumn } from './table.ts';
 
 const limits = {
   rowsMax: 30,
@@ -110,7 +110,7 @@ export function targetText({ kind, start, end }: KeyTarget): string {
 export const hotKeyColumns: readonly Column<HotKey>[] = [
   textColumn('LOAD', 0, loadText, { align: 'right' }),
   textColumn('OP', 0, ({ operation }) => operation),
-  textColumn('KEYS', 0, targetText, {
+  nameColumn('KEYS', 0, targetText, {
     flexible: { min: 8 },
     shorten: 'middle',
     tone: ({ kind }) => (kind === 'hidden' ? 'dim' : 'normal'),

@@ -4,7 +4,7 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 import { searchPattern } from '../../terminal/text-search.ts';
 import { decodedText, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { Column } from './table.ts';
-import { textColumn } from './table.ts';
+import { nameColumn, textColumn } from './table.ts';
 
 const limits = {
   /** How long a row stays highlighted after a change. */
@@ -117,7 +117,7 @@ export function keyColumns(
     tone: (entry) => toneOf(entry, 'normal'),
   });
   return [
-    textColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
+    nameColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
       flexible: { min: valueSearch ? 12 : 16 },
       highlightPattern: inName,
       shorten: 'middle',
@@ -134,7 +134,7 @@ export function keyColumns(
           ...size,
           name: 'VALUE',
           align: valueSearch ? 'left' : 'right',
-          hideOrder: 0,
+          hideOrder: value.hideOrder,
           highlightPattern: inValue,
           flexible: { min: valueSearch ? 20 : 9 },
           text: (entry) => valueExcerpt(entry, valueSearch) ?? sizeOf(entry),

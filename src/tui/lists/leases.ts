@@ -2,7 +2,7 @@ import type { LeaseInfo } from '../../client/kv-api.ts';
 import type { LockTime } from '../../client/locks/lock-times.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type Column, numberColumn, textColumn } from './table.ts';
+import { type Column, nameColumn, numberColumn, textColumn } from './table.ts';
 
 /** Rows and columns for client-held resources: leases and lease-backed locks. */
 
@@ -38,12 +38,12 @@ export interface LockRow {
 export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
   return [
     numberColumn('LEASE', 0, ({ id }) => id),
-    textColumn('OWNER', 4, ({ owner }) => owner),
+    textColumn('OWNER', 5, ({ owner }) => owner),
     textColumn('ADDRESS', 2, ({ holder }) => holder?.address ?? ''),
     numberColumn('TTL', 3, ({ ttlMs }) => ttlMs, formatAge),
     numberColumn('LEFT', 0, (lease) => leftMs(lease, nowMs), formatAge),
-    numberColumn('KEYS', 5, ({ keysCount }) => keysCount),
-    textColumn('NAMES', 1, ({ keys }) => keys.join(' '), { flexible: { min: 16 } }),
+    numberColumn('KEYS', 4, ({ keysCount }) => keysCount),
+    nameColumn('NAMES', 6, ({ keys }) => keys.join(' '), { nameIn: ({ keys }) => keys[0] ?? '' }),
   ];
 }
 
@@ -54,9 +54,9 @@ export function lockColumns(
 ): readonly Column<LockRow>[] {
   const ageMs = ({ atMs }: LockTime): number => Math.max(nowMs + stepMs - atMs, 0);
   return [
-    { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
+    nameColumn('LOCK', 0, ({ name }) => name, { shorten: 'middle' }),
     textColumn('STATE', 0, ({ place }) => (place === 0 ? 'held' : `queue #${place}`), {
-      tone: ({ place }) => (place === 0 ? 'good' : 'dim'),
+      tone: ({ place }) => (place === 0 ? 'normal' : 'dim'),
       sortKey: ({ place }) => place,
     }),
     {

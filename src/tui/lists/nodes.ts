@@ -314,7 +314,7 @@ function roleText({ raft, role }: NodeRow): string {
 
 function gossipTone(gossip: string | undefined): Tone {
   if (gossip === undefined) return 'dim';
-  if (gossip === 'alive') return 'good';
+  if (gossip === 'alive') return 'normal';
   return gossip === 'suspect' ? 'warning' : 'bad';
 }
 

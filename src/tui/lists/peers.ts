@@ -22,7 +22,7 @@ export const peerColumns: readonly Column<PeerRow>[] = [
     sortKey: ({ id }) => id,
   }),
   textColumn('STATE', 0, ({ state }) => state ?? '-', {
-    tone: ({ state }) => (state === 'pipeline' ? 'good' : 'warning'),
+    tone: ({ state }) => (state === 'pipeline' ? 'normal' : 'warning'),
   }),
   numberColumn('MATCH', 6, ({ matchIndex }) => matchIndex),
   numberColumn('NEXT', 3, ({ nextIndex }) => nextIndex),

@@ -8,8 +8,10 @@ import {
   filterRows,
   fitTable,
   joinCells,
+  nameColumn,
   numberColumn,
   sortRows,
+  tableLines,
   textColumn,
 } from './table.ts';
 
@@ -42,6 +44,35 @@ function table(width: number, change: { readonly wide?: boolean } = {}): readonl
   });
   return [header.join(cellGap).trimEnd(), ...lines.map((cells) => textOf(joinCells(cells)))];
 }
+
+describe('a column of names', () => {
+  const named = [
+    ...columns.slice(1),
+    nameColumn<Fruit>('NAME', 0, ({ name }) => name, { flexible: { min: 4 } }),
+  ];
+
+  it('is truncated only after all optional columns are hidden', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 4, max: 90 }), fc.nat(70), (width, cells) => {
+        const name = 'pear'.padEnd(cells, 'x');
+        const one = { name, weight: 12, note: 'ripens after the harvest' };
+        const {
+          header,
+          rows: [row = []],
+        } = fitTable(named, { rows: [one], width, charset: 'unicode', wide: true });
+        if (name.length <= width) expect(row.at(-1)?.text).toBe(name);
+        else expect(header).toEqual(['NAME'.padEnd(width)]);
+      }),
+    );
+  });
+
+  it('displaces no column of a table that a script may read', () => {
+    const one = { name: 'x'.repeat(60), weight: 12, note: 'keeps' };
+    expect(tableLines(named, { rows: [one], width: 40, charset: 'unicode' })[0]).toBe(
+      'WEIGHT  NOTE   NAME',
+    );
+  });
+});
 
 describe('fitTable', () => {
   it('sizes each column to its widest cell and gives the flexible column the remaining width', () => {

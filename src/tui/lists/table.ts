@@ -21,6 +21,8 @@ export interface Column<Row> {
    * cell.
    */
   readonly flexible?: { readonly min: number };
+  /** Returns the key or other name in a cell. Less important columns are hidden before it is truncated. */
+  readonly nameIn?: ((row: Row) => string) | undefined;
   /** Where to truncate long text. Defaults to the end. */
   readonly shorten?: 'middle';
   /** The search pattern for this column. Truncation keeps the first match visible. */
@@ -40,6 +42,16 @@ export function textColumn<Row>(
   rest: Partial<Column<Row>> = {},
 ): Column<Row> {
   return { name, align: 'left', hideOrder, text, ...rest };
+}
+
+/** Creates a column of keys or other names, which gets its width before other columns do. */
+export function nameColumn<Row>(
+  name: string,
+  hideOrder: number,
+  text: (row: Row) => string,
+  rest: Partial<Column<Row>> = {},
+): Column<Row> {
+  return textColumn(name, hideOrder, text, { nameIn: text, flexible: { min: 12 }, ...rest });
 }
 
 /** Creates a numeric column that shows "-" for unknown values. */
@@ -111,12 +123,16 @@ export function fitTable<Row>(columns: readonly Column<Row>[], options: TableOpt
   };
 }
 
-/** Lays out a table as plain text. A table without rows has no header either. */
+/**
+ * Lays out a table as plain text. A table without rows has no header either. Long names do not displace other columns,
+ * because scripts read them.
+ */
 export function tableLines<Row>(
   columns: readonly Column<Row>[],
   options: Omit<TableOptions<Row>, 'wide'>,
 ): string[] {
-  const { header, rows } = fitTable(columns, { ...options, wide: false });
+  const fixed = columns.map((column) => ({ ...column, nameIn: undefined }));
+  const { header, rows } = fitTable(fixed, { ...options, wide: false });
   return rows.length === 0
     ? []
     : [header.join(cellGap).trimEnd(), ...rows.map(joinCells).map(textOf)];
@@ -244,7 +260,10 @@ function parseFilter<Row>(columns: readonly Column<Row>[], filter: string): Filt
 interface MeasuredColumn<Row> {
   readonly column: Column<Row>;
   readonly texts: readonly string[];
+  /** The width with nothing truncated, with no name truncated, and the minimum. */
   readonly natural: number;
+  readonly named: number;
+  readonly least: number;
 }
 
 function measureColumn<Row>(
@@ -253,14 +272,16 @@ function measureColumn<Row>(
 ): MeasuredColumn<Row> {
   const texts = rows.map((row) => printable(column.text(row), charset));
   const natural = Math.max(widthOf(column.name), ...texts.map(widthOf));
-  return { column, texts, natural };
+  const least = Math.min(natural, column.flexible?.min ?? natural);
+  const names = rows.map((row) => widthOf(printable(column.nameIn?.(row) ?? '', charset)));
+  return { column, texts, natural, named: Math.max(least, ...names), least };
 }
 
 function columnsThatFit<Row>(
   measured: readonly MeasuredColumn<Row>[],
   width: number,
 ): readonly MeasuredColumn<Row>[] {
-  if (minimalWidth(measured) <= width) return measured;
+  if (totalWidth(measured.map(({ named }) => named)) <= width) return measured;
   const hideable = measured.filter(({ column }) => column.hideOrder > 0);
   if (hideable.length === 0) return measured;
   const first = hideable.reduce((least, one) =>
@@ -272,29 +293,29 @@ function columnsThatFit<Row>(
   );
 }
 
-function minimalWidth<Row>(measured: readonly MeasuredColumn<Row>[]): number {
-  const cells = measured.reduce((sum, { column, natural }) => {
-    return sum + Math.min(natural, column.flexible?.min ?? natural);
-  }, 0);
-  return cells + cellGap.length * Math.max(measured.length - 1, 0);
+function totalWidth(widths: readonly number[]): number {
+  return widths.reduce((sum, cells) => sum + cells + cellGap.length, -cellGap.length);
 }
 
-/** Assigns spare width to flexible columns from left to right. Any overflow is truncated on the right. */
+/** Assigns spare width to names and then to other flexible columns, from left to right. Overflow is cut on the right. */
 function withWidths<Row>(
   measured: readonly MeasuredColumn<Row>[],
   width: number,
 ): (MeasuredColumn<Row> & { readonly width: number })[] {
-  let spare = Math.max(width - minimalWidth(measured), 0);
+  const sized = measured.map((one) => ({ ...one, width: one.least }));
+  let spare = Math.max(width - totalWidth(measured.map(({ least }) => least)), 0);
+  for (const goal of ['named', 'natural'] as const) {
+    for (const one of sized) {
+      const more = Math.min(one[goal] - one.width, spare);
+      one.width += more;
+      spare -= more;
+    }
+  }
   let left = width;
-  return measured.flatMap((one, at) => {
-    const least = Math.min(one.natural, one.column.flexible?.min ?? one.natural);
-    const more = Math.min(one.natural - least, spare);
-    spare -= more;
-    const gap = at === 0 ? 0 : cellGap.length;
-    const got = Math.min(least + more, left - gap);
-    if (got <= 0) return [];
-    left -= got + gap;
-    return [{ ...one, width: got }];
+  return sized.flatMap((one) => {
+    const got = Math.min(one.width, left);
+    left -= got + cellGap.length;
+    return got > 0 ? [{ ...one, width: got }] : [];
   });
 }
 

@@ -1,8 +1,8 @@
 import { Box, Spacer } from 'ink';
 import { type ReactNode, use } from 'react';
 import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
-import { printableInput, widthOf } from '../../terminal/terminal-text.ts';
-import { consolePrompt, consoleTop } from '../state/reduce-console.ts';
+import { type Charset, clip, printableInput, widthOf } from '../../terminal/terminal-text.ts';
+import { consolePrompt, consoleTop, lastCommand } from '../state/reduce-console.ts';
 import type { ConsoleState, Prompt } from '../state/state.ts';
 import { consoleInput, placeholder } from './console-input.ts';
 import { type Area, contentArea } from './layout.ts';
@@ -31,6 +31,11 @@ export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNod
   const below = console.rows.length - from - shown.length;
   const isAsking = console.activity === 'asking';
   const label = consolePrompt(console.folder);
+  const last = console.rows[lastCommand(console.rows)];
+  const idleLine =
+    free === 0 && last && !last.isNote && !isAsking
+      ? outputLine(console, Math.floor(width / 2), charset)
+      : plain(isAsking ? '> press : to answer' : `${label}press : to type ${placeholder}`, 'dim');
   const remarks = [
     console.activity === 'running' && 'running',
     below > 0 && free > 0 && `${below} more below`,
@@ -44,19 +49,27 @@ export function Console({ area, console, prompt, foot }: ConsoleProps): ReactNod
           <Row key={at} line={line} width={width} />
         ),
       )}
-      {prompt ? (
-        <Rows lines={input} width={width} />
-      ) : (
-        <Row
-          line={plain(
-            isAsking ? '> press : to answer' : `${label}press : to type ${placeholder}`,
-            'dim',
-          )}
-          width={width}
-        />
-      )}
+      {prompt ? <Rows lines={input} width={width} /> : <Row line={idleLine} width={width} />}
     </Pane>
   );
+}
+
+/** Fits the last command on one line, with the start of its output or, while it runs, the latest line. */
+function outputLine(
+  { rows, activity }: ConsoleState,
+  commandCells: number,
+  charset: Charset,
+): Line {
+  const at = Math.max(lastCommand(rows), 0);
+  const output = activity === 'idle' ? rows.slice(at + 1, at + 20) : rows.slice(at + 1).slice(-1);
+  const isFailure = output.some(({ line }) => line[0]?.tone === 'bad');
+  const text = output.map(({ line }) => textOf(line).trim()).join(' ');
+  const command = textOf(rows[at]?.line ?? []).replace(/\s+/g, ' ');
+  // A long command must not hide its result.
+  return [
+    ...plain(`${text === '' ? command : clip(command, commandCells, charset)}  `, 'dim'),
+    ...plain(text, isFailure ? 'bad' : 'normal'),
+  ];
 }
 
 /** A command line, with the node that served it shown on the right. */

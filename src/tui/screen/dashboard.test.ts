@@ -95,7 +95,7 @@ describe('a frame', () => {
       [
         { type: 'writesToggled' },
         { type: 'changeProposed', change },
-        { type: 'costReceived', change, cost: [plain('would delete 214 keys')] },
+        { type: 'offersLoaded', offers: [{ change, preview: [plain('would delete 214 keys')] }] },
       ],
       [
         { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },

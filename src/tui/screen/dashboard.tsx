@@ -60,13 +60,7 @@ export function Dashboard({
         ))}
         <Footer {...footerProps(state)} />
         <ThemeContext value={{ charset, colors }}>
-          <Dialog
-            dialog={ui.dialog}
-            size={ui.size}
-            setup={setup}
-            clusterId={state.newest.clusterId}
-            hasDraft={ui.prompt !== undefined}
-          />
+          <Dialog state={state} />
         </ThemeContext>
       </Box>
     </ThemeContext>

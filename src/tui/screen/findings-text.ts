@@ -15,34 +15,42 @@ type Problem = Pick<Finding, 'severity' | 'what' | 'fix'> & {
 const fixedByRestart: readonly Finding['code'][] = ['no-leader', 'no-quorum', 'unreachable'];
 
 /**
- * Returns the lines of each problem and its fix, worst first. While no node serves the dashboard, the last findings may no
- * longer be true, so there is at most the reason that a node gave.
+ * Returns the problems, worst first. While no node serves the dashboard, the last findings may no longer be true, so
+ * there is at most the reason that a node gave.
  */
-export function findingBlocks(state: DashboardState, width: number): readonly (readonly Line[])[] {
+function problemsOf(state: DashboardState): readonly Problem[] {
+  const refusal = refusalOf(state);
+  if (refusal) return [{ severity: 'critical', what: refusal.remark, fix: refusal.fix }];
   const cluster = state.connection.type === 'live' ? shownCluster(state) : undefined;
-  const { host, charset } = state.setup;
   const hasStoppedNode =
-    host === 'dev' && cluster?.nodes.some(({ condition }) => condition.type === 'lost');
-  const wrap = (text: string, indent: number) => wrapLine(printable(text, charset), width - indent);
-  const linesOf = ({ severity, what, evidence, fix }: Problem): readonly Line[] => [
-    ...wrap(`${severity}: ${what}`, 0).map((text, at, { length }) => [
+    state.setup.host === 'dev' && cluster?.nodes.some(({ condition }) => condition.type === 'lost');
+  return (cluster?.findings.filter(isProblem) ?? []).map((finding) =>
+    hasStoppedNode && fixedByRestart.includes(finding.code)
+      ? { ...finding, fix: devQuorumHint }
+      : finding,
+  );
+}
+
+/** Formats problems and their fixes. A fix that several problems share is shown once, below them. */
+export function findingLines(
+  state: DashboardState,
+  width: number,
+  problems: readonly Problem[] = problemsOf(state),
+): readonly Line[] {
+  const wrap = (text: string, indent: number) =>
+    wrapLine(printable(text, state.setup.charset), width - indent);
+  const linesOf = ({ severity, what, evidence }: Problem): readonly Line[] =>
+    wrap(`${severity}: ${what}`, 0).map((text, at, { length }) => [
       ...plain(text, severity === 'critical' ? 'bad' : 'warning'),
       ...plain(at === length - 1 && evidence ? ` (${evidence})` : '', 'dim'),
-    ]),
+    ]);
+  return [...Map.groupBy(problems, ({ fix }) => fix)].flatMap(([fix, alike]) => [
+    ...alike.flatMap(linesOf),
     ...wrap(fix, 6).map((text, at) => [
       ...plain(at === 0 ? '  do: ' : '      ', 'strong'),
       ...plain(text),
     ]),
-  ];
-  const refusal = refusalOf(state);
-  if (refusal) return [linesOf({ severity: 'critical', what: refusal.remark, fix: refusal.fix })];
-  return (cluster?.findings.filter(isProblem) ?? []).map((finding) =>
-    linesOf(
-      hasStoppedNode && fixedByRestart.includes(finding.code)
-        ? { ...finding, fix: devQuorumHint }
-        : finding,
-    ),
-  );
+  ]);
 }
 
 /** Returns the findings that fit in the pane together with their fixes. The worst one is shown in any case. */
@@ -50,15 +58,16 @@ export function findingsPaneText(
   state: DashboardState,
   { width, height }: { readonly width: number; readonly height: number },
 ): { title: string; remarks: string[]; lines: Line[]; tag: string | undefined } {
-  const blocks = findingBlocks(state, width);
-  const fitting = blocks.filter((_, at) => blocks.slice(0, at + 1).flat().length <= height);
-  const hidden = blocks.length - Math.max(fitting.length, 1);
-  const more = hidden > 0 ? `${hidden} more` : 'more';
+  const problems = problemsOf(state);
+  const linesOf = (count: number) => findingLines(state, width, problems.slice(0, count));
+  const fitting = problems.filter((_, at) => linesOf(at + 1).length <= height).length;
+  const shown = Math.max(fitting, 1);
+  const more = shown < problems.length ? `${problems.length - shown} more` : 'more';
   return {
     title: 'Findings',
     remarks: refusalOf(state) ? [] : [durationText(state)],
-    lines: (fitting.length > 0 ? fitting : blocks).flat().slice(0, height),
-    tag: fitting.length < blocks.length ? `${more}: run doctor in the console` : undefined,
+    lines: linesOf(shown).slice(0, height),
+    tag: fitting < problems.length ? `${more}: run doctor in the console` : undefined,
   };
 }
 

@@ -7,7 +7,6 @@ import { type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import { readOnlyReason, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../state/status-text.ts';
-import { sparkline } from './charts.ts';
 import { computeBands } from './layout.ts';
 import { Row } from './row.tsx';
 import { useStyle } from './theme.ts';
@@ -54,7 +53,6 @@ export function headerProps(state: DashboardState): HeaderProps {
           ...(load.failures.perSecond > 0
             ? [segment(`${formatRate(load.failures.perSecond)} failed/s`, 'bad', 6.5)]
             : []),
-          segment(sparkline(load.counts, setup.charset), 'normal', 3.2),
         ]),
     segment(`every ${ui.intervalMs / 1000}s`, 'dim', 2),
   ];

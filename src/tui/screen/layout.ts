@@ -1,9 +1,24 @@
+import { widthOf } from '../../terminal/terminal-text.ts';
+import { nameOf } from '../lists/keys.ts';
+import { shownEntries } from '../state/lists.ts';
 import { lastCommand } from '../state/reduce-console.ts';
-import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
+import { hasConsoleFocus, keysQuery, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
-import { isLargeScreen } from '../state/subscriptions.ts';
 import { consoleInput } from './console-input.ts';
-import { findingBlocks } from './findings-text.ts';
+import { findingLines } from './findings-text.ts';
+
+const limits = {
+  /** The nodes pane is hidden if it would leave the chosen view less than this share of the rows. */
+  viewShare: 0.62,
+  /** A console with one line, and its border. */
+  consoleRowsMin: 3,
+  /** What the key list needs besides the names: the border, the cursor, the change marker and the size. */
+  keyMarginCells: 19,
+  /** With a wider key list, the preview would be too narrow to read. */
+  keysShareMax: 0.75,
+  /** A narrower detail pane replaces the key list. */
+  detailCellsMin: 66,
+} as const;
 
 /** A size in terminal cells. */
 export interface Area {
@@ -20,46 +35,46 @@ export type Bands = Readonly<
 >;
 
 export function computeBands(state: DashboardState): Bands {
-  const { size, console, dialog, isZoomed } = state.ui;
+  const { size, view, detail, console, dialog, isZoomed } = state.ui;
   const none = { tabs: 0, nodes: 0, findings: 0, strip: 0, view: 0, selection: 0, console: 0 };
   // The header and the footer take a line each.
   const body = size.rows - 2;
   if (dialog?.type === 'help') return { ...none, view: body };
-  const tabs = isLargeScreen(size) ? 1 : 0;
+  const tabs = isLargeScreen(state) ? 1 : 0;
   if (size.rows < 18 || isZoomed)
     return { ...none, tabs, [hasConsoleFocus(state) ? 'console' : 'view']: body - tabs };
-  const nodes = nodesHeight(state, body);
+  const nodes = nodesHeight(state, body - tabs);
   const rest = body - tabs - nodes;
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
-  // On a wide screen, the load and events panes are next to other panes, so only a watch needs the strip.
-  const hasStrip = isWideScreen(state) ? isWatching(state) : isLargeScreen(size);
-  const strip = hasStrip ? Math.max(Math.round(rest * 0.22), 5) : 0;
+  const hasStrip = isLargeScreen(state) && (isOverview(state) || isWatching(state));
+  const strip = hasStrip ? Math.max(Math.round(rest * 0.25), 5) : 0;
   const own = consoleHeight(state, rest - strip);
   const findings = findingsHeight(state, rest - strip - own);
   const main = rest - strip - findings - own;
-  const selection = hasClientPanes(state) && main >= 10 ? Math.round(main * 0.45) : 0;
+  const hasSelection = view === 'clients' && detail === undefined && main >= 10;
+  const selection = hasSelection ? Math.round(main * 0.4) : 0;
   return { tabs, nodes, findings, strip, view: main - selection, selection, console: own };
 }
 
-function nodesHeight(state: DashboardState, body: number): number {
-  // On a small screen, the three panes of the Clients view need the space.
-  if (hasClientPanes(state) && !isLargeScreen(state.ui.size)) return 0;
+function nodesHeight(state: DashboardState, available: number): number {
   const count = shownCluster(state)?.nodes.length || 1;
-  return Math.min(Math.max(count + 3, isWideScreen(state) ? 8 : 0), Math.floor(body * 0.41));
+  const height = Math.min(count + 3, Math.floor(available * 0.41));
+  const left = available - height - limits.consoleRowsMin;
+  return isOpeningScreen(state) || left >= limits.viewShare * state.ui.size.rows ? height : 0;
 }
 
-function hasClientPanes({ ui }: DashboardState): boolean {
-  return ui.view === 'clients' && ui.detail === undefined;
+/** Whether the screen is one that the dashboard opens with, which shows nodes, keys and the console. */
+function isOpeningScreen({ ui: { view, detail } }: DashboardState): boolean {
+  return (view === 'nodes' || view === 'keys') && detail === undefined;
 }
 
-/** Whether the main pane takes space from the console and the findings. */
-function needsSpace({ ui: { detail, view } }: DashboardState): boolean {
-  return detail !== undefined || view === 'load' || view === 'clients';
+/** Only the Nodes view adds the load and the events, because its own list is short. */
+export function isOverview(state: DashboardState): boolean {
+  return isOpeningScreen(state) && state.ui.view === 'nodes';
 }
 
-/** Whether the terminal has room for panes next to the nodes and the main view. */
-export function isWideScreen({ ui: { size } }: DashboardState): boolean {
-  return size.columns >= 190 && size.rows >= 30;
+function isLargeScreen({ ui: { size } }: DashboardState): boolean {
+  return size.columns >= 100 && size.rows >= 30;
 }
 
 export function isWatching({ ui }: DashboardState): boolean {
@@ -69,30 +84,27 @@ export function isWatching({ ui }: DashboardState): boolean {
 /** Returns the findings pane's height, or 0 if the cluster is healthy or there is no space for a finding and its fix. */
 function findingsHeight(state: DashboardState, available: number): number {
   const { size, prompt } = state.ui;
-  const lines = findingBlocks(state, size.columns - 4).flat().length;
-  const isCompact = needsSpace(state) || prompt?.purpose.type === 'value';
+  const lines = findingLines(state, size.columns - 4).length;
+  const isCompact = !isOpeningScreen(state) || prompt?.purpose.type === 'value';
   const height = Math.min(lines + 2, Math.floor(available * (isCompact ? 0.35 : 0.65)));
   return height < 4 ? 0 : height;
 }
 
 /**
- * Returns the console's height. It grows with its content up to about 40% of the available rows, or more if it has
- * focus and the last command's output or the input is long.
+ * Returns the console's height. With focus, it grows with its content up to about 40% of the available rows, or more if
+ * the last command's output or the input is long. Without, it shows at most the last command.
  */
 function consoleHeight(state: DashboardState, available: number): number {
-  const { rows } = state.ui.console;
+  const { console, prompt, size } = state.ui;
   const fitting = (lines: number, share: number): number =>
-    Math.min(lines + 3, Math.round(available * share));
-  const usual = fitting(Math.max(rows.length, 2), 0.41);
-  const { prompt, size } = state.ui;
-  if (prompt && hasConsoleFocus(state)) {
-    const viewport = { columns: size.columns - 4, rows: available, charset: state.setup.charset };
-    const input = consoleInput(state.ui.console, prompt, viewport).length;
-    return Math.max(usual, fitting(Math.max(rows.length - lastCommand(rows), input - 1), 0.62));
-  }
-  // An empty console also shrinks to make space for the findings.
-  const isSpare = rows.length === 0 && findingBlocks(state, state.ui.size.columns).length > 0;
-  return needsSpace(state) || isSpare ? 3 : usual;
+    Math.max(Math.min(lines + 3, Math.round(available * share)), limits.consoleRowsMin);
+  const last = console.rows.length - Math.max(lastCommand(console.rows), 0);
+  if (!(prompt && hasConsoleFocus(state)))
+    return fitting(console.isCollapsed && console.activity !== 'asking' ? 0 : last, 0.41);
+  const viewport = { columns: size.columns - 4, rows: available, charset: state.setup.charset };
+  const input = consoleInput(console, prompt, viewport).length;
+  const usual = fitting(Math.max(console.rows.length, 2), 0.41);
+  return Math.max(usual, fitting(Math.max(last, input - 1), 0.62));
 }
 
 /** Whether the terminal is so small that only a one-line summary is shown. */
@@ -117,11 +129,22 @@ export function split({ width, height }: Area, leftShare = 0.45): readonly [Area
   ];
 }
 
+/** Splits an area into the key list and the pane next to it. Long names widen the list, or take the whole area. */
+export function splitKeys(state: DashboardState, area: Area): readonly [Area, Area] {
+  const { prefix, search } = keysQuery(state);
+  const names = shownEntries(state).map((entry) => widthOf(nameOf(entry).slice(prefix.length)));
+  const needed = (Math.max(0, ...names) + limits.keyMarginCells) / area.width;
+  if (needed > limits.keysShareMax) return split(area, 1);
+  // Search results also show the part of a value that matched.
+  return split(area, Math.max(needed, search === '' ? 0.45 : 0.55));
+}
+
 /** Returns the detail pane's area. On wide terminals, the key list stays visible next to it. */
 export function detailArea(state: DashboardState): Area {
   const { size, view, isZoomed } = state.ui;
   const whole = { width: size.columns, height: computeBands(state).view };
-  return view === 'keys' && size.columns >= 120 && !isZoomed ? split(whole)[1] : whole;
+  const [, right] = splitKeys(state, whole);
+  return view === 'keys' && right.width >= limits.detailCellsMin && !isZoomed ? right : whole;
 }
 
 /** The number of rows that PgUp and PgDn move in a list. */

@@ -1,7 +1,8 @@
 import type { ReactNode } from 'react';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import type { TimelineEntry } from '../lists/timeline.ts';
+import type { TimelineEntry } from '../timeline/entry.ts';
+import { formatEntry } from '../timeline/entry-text.ts';
 import { type FrameProps, Pane } from './pane.tsx';
 import { Row, Rows } from './row.tsx';
 import { Table, type TableProps } from './table-view.tsx';
@@ -35,12 +36,15 @@ export function LastEvent({
   readonly last: TimelineEntry | undefined;
   readonly width: number;
 }): ReactNode {
-  // Skip an entry that only reports an election, because the leader's row in the nodes pane already shows the election
-  // time.
-  if (last === undefined || last.electionTime === 'alone') return undefined;
+  if (last === undefined) return undefined;
+  const { fact, requester } = last;
+  const hasTime = fact.type === 'elected' && fact.atMs !== undefined;
+  // Skip an entry that only reports an election, because the leader's row already shows its time.
+  if (hasTime && !(fact.wait ?? fact.stepDown ?? fact.unreachable ?? requester)) return undefined;
+  const { text, tone } = formatEntry(last);
   const line = [
-    ...plain(last.electionTime ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),
-    ...plain(` ${last.text} `, last.tone),
+    ...plain(hasTime ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),
+    ...plain(` ${text} `, tone),
   ];
   return <Row line={line} width={width} />;
 }

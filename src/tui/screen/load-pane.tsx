@@ -137,7 +137,7 @@ function kindColumns(charset: Charset, width: number): readonly Column<KindSumma
       tone: (row) => (row.recentErrorShare > 0 ? 'bad' : 'normal'),
     },
     textColumn('', 1, ({ counts }) => sparkline(recent(counts), charset).padStart(cells), {
-      tone: () => 'good',
+      tone: () => 'dim',
     }),
   ];
 }
@@ -161,14 +161,14 @@ function buildCharts(
   // Draw nothing in seconds without failures, so that red always means trouble.
   const failed = { ...failures, counts: failures.counts.map((count) => count || undefined) };
   const alerts = failed.counts.some(Boolean) ? [rateChart('fail/s', 'bad', failed)] : [];
-  const successes = [rateChart('write/s', 'good', keysWritten), rateChart('read/s', 'good', reads)];
+  const successes = [rateChart('write/s', 'dim', keysWritten), rateChart('read/s', 'dim', reads)];
   const rates = [...successes.slice(0, Math.max(lines - alerts.length, 0)), ...alerts].slice(
     0,
     lines,
   );
   const p99: Chart = {
     name: 'p99',
-    tone: 'normal',
+    tone: 'dim',
     values: p99sUs,
     now: all.p99Us,
     format: formatLatency,

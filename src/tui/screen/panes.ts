@@ -1,6 +1,14 @@
 import type { DashboardState, ListView } from '../state/state.ts';
 import type { ClientPane } from './client-props.ts';
-import { type Area, computeBands, detailArea, isWatching, isWideScreen, split } from './layout.ts';
+import {
+  type Area,
+  computeBands,
+  detailArea,
+  isOverview,
+  isWatching,
+  split,
+  splitKeys,
+} from './layout.ts';
 
 type PaneKind =
   | ListView
@@ -31,7 +39,7 @@ export function paneBands(state: DashboardState): readonly (readonly PlacedPane[
   const { tabs, nodes, findings, strip, view, selection, console } = computeBands(state);
   const band = (height: number): Area => ({ width: state.ui.size.columns, height });
   const bands: readonly (readonly SizedPane[])[] = [
-    nodes > 0 ? topPanes(state, band(nodes)) : [],
+    nodes > 0 ? [{ kind: 'nodes', area: band(nodes) }] : [],
     findings > 0 ? [{ kind: 'findings', area: band(findings) }] : [],
     strip > 0 ? stripPanes(state, band(strip)) : [],
     view > 0 ? viewPanes(state, band(view)) : [],
@@ -61,27 +69,13 @@ export function paneAt(
     );
 }
 
-function topPanes(state: DashboardState, area: Area): readonly SizedPane[] {
-  if (!isWideScreen(state) || state.ui.view === 'load') return [{ kind: 'nodes', area }];
-  const [left, right] = split(area, 0.7);
-  return [
-    { kind: 'nodes', area: left },
-    { kind: 'loadStrip', area: right },
-  ];
-}
-
-/**
- * Returns the row of compact panes, normally load and events. If either is already the main view, the keys pane
- * replaces it. A pinned watch replaces the load pane.
- */
+/** Returns the row of compact panes: a pinned watch or the load, and in the overview also the events. */
 function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
-  if (isWideScreen(state)) return [{ kind: 'changes', area }];
+  if (!isOverview(state)) return [{ kind: 'changes', area }];
   const [left, right] = split(area);
-  const { view } = state.ui;
-  const unwatched = view === 'load' ? 'keys' : 'loadStrip';
   return [
-    { kind: isWatching(state) ? 'changes' : unwatched, area: left },
-    { kind: view === 'events' ? 'keys' : 'events', area: right },
+    { kind: isWatching(state) ? 'changes' : 'loadStrip', area: left },
+    { kind: 'events', area: right },
   ];
 }
 
@@ -92,37 +86,28 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
     return [{ kind: 'draft', area }];
   if (detail !== undefined) {
     const own = { kind: 'detail', area: detailArea(state) } as const;
-    return own.area.width < area.width ? [{ kind: 'keys', area: split(area)[0] }, own] : [own];
+    return own.area.width < area.width
+      ? [{ kind: 'keys', area: splitKeys(state, area)[0] }, own]
+      : [own];
   }
-  if (isZoomed) return [{ kind: view, area }];
-  const mainPanes = (own: Area): readonly SizedPane[] =>
-    view === 'load' ? [{ kind: view, area: own }] : listPanes(state, view, own);
-  // Changes fill any width with their values.
-  if (!isWideScreen(state) || view === 'changes') return mainPanes(area);
-  // These tables need more room than a list and its preview.
-  const [main, side] = split(area, view === 'raft' || view === 'clients' ? 0.7 : 0.6);
-  return [...mainPanes(main), { kind: view === 'events' ? 'keys' : 'events', area: side }];
+  return isZoomed || view === 'load' ? [{ kind: view, area }] : listPanes(state, view, area);
 }
 
 /** Returns a list pane and, if there is space, its side pane. */
 function listPanes(state: DashboardState, view: ListView, area: Area): readonly SizedPane[] {
-  const { lists, size } = state.ui;
-  const [narrow, wide] = split(area);
   const { nodes, strip } = computeBands(state);
   // In the Nodes view, show keys in the main area if the nodes are already visible in the top pane.
   const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
   const hasWatch = isWatching(state) && strip === 0;
   if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
     return [{ kind: list, area }];
-  // The Raft list always gets the wider of the two panes. On narrow terminals, so do key search results, because they
-  // show full key names.
-  const isWide =
-    list === 'raft' || (list === 'keys' && lists.keys.filter !== '' && size.columns < 120);
+  const [left, right] =
+    list === 'keys' && !hasWatch
+      ? splitKeys(state, area)
+      : split(area, list === 'raft' ? 0.55 : undefined);
   const sidePane = list === 'raft' ? 'log' : 'preview';
-  return [
-    { kind: list, area: isWide ? wide : narrow },
-    { kind: hasWatch ? 'changes' : sidePane, area: isWide ? narrow : wide },
-  ];
+  const side = { kind: hasWatch ? 'changes' : sidePane, area: right } as const;
+  return [{ kind: list, area: left }, ...(right.width > 0 ? [side] : [])];
 }
 
 function clientPanes(area: Area): readonly SizedPane[] {

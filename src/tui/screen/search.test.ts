@@ -15,7 +15,9 @@ import { keysQuery } from '../state/selectors.ts';
 
 stallProofClockForFile();
 
-const key = 'services/payments/eu-west-1/production/database/primary/connection/pool-size';
+const longKey =
+  'services/payments/eu-west-1/production/database/primary/replicas/read-only/failover/candidates/first-choice/connection/pool-size';
+const key = 'services/pool-size';
 const text = Array.from({ length: 90 }, (_, at) =>
   at % 30 === 29 ? `a Needle in ${at + 1}` : 'hay',
 ).join('\n');
@@ -23,9 +25,9 @@ const value = createPreview(Buffer.from(text), 4096);
 const facts = { revision: 1, leaseId: 0, expiresAtMs: undefined, value };
 
 /** Opens an 80x24 screen without colors, with a single key as the search result. */
-async function searched(filter: string): Promise<ExampleScreen> {
+async function searched(filter: string, name = key): Promise<ExampleScreen> {
   const state = withFilter(exampleDashboard({ size: { columns: 80, rows: 24 } }), filter);
-  const entries = [{ type: 'key', key, changedAtMs: undefined, ...facts } as const];
+  const entries = [{ type: 'key', key: name, changedAtMs: undefined, ...facts } as const];
   const page = { query: keysQuery(state), entries, more: false, earlier: false, total: 1 };
   const screen = await startExampleScreen(
     arrive(state, exampleNowMs, [{ type: 'keys', value: page }]),
@@ -51,11 +53,18 @@ async function open({ press, store }: ExampleScreen, shown = value): Promise<voi
 }
 
 it('shows the match in the middle of a long name', async () => {
-  expect((await searched('DATAB')).terminal.styledText()).toMatch(/▸….*⟦bi:datab⟧/);
+  expect((await searched('DATAB', longKey)).terminal.styledText()).toMatch(/▸….*⟦bi:datab⟧/);
 });
 
 it('shows the last part of a pattern, and the end of the name', async () => {
-  expect((await searched('serv*primary')).terminal.text()).toMatch(/▸….*primary.*….*size /);
+  expect((await searched('serv*primary', longKey)).terminal.text()).toMatch(
+    /▸….*primary.*….*size /,
+  );
+});
+
+it.each([25, 40, 70])('gives a name of %d cells the room that it needs', async (cells) => {
+  const name = 'pool-'.padEnd(cells, 'x');
+  expect((await searched('pool', name)).terminal.text()).toContain(`▸${name} `);
 });
 
 it('reports how much of a long value was searched', async () => {

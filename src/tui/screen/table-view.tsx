@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { plain, textOf } from '../../terminal/styled-text.ts';
+import { plain, type Span, textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import { highlight } from '../../terminal/text-search.ts';
 import { cellGap, joinCells } from '../lists/table.ts';
@@ -38,13 +38,15 @@ export function Table({ list, from, width, height, cursor, hasHeader }: TablePro
           const line = [...plain(isSelected ? mark : ' '), ...highlight(joined, found)];
           return <Row key={at} line={line} width={width} />;
         }
-        // Use the row's error or warning color for the selection bar, so that selecting a failed node does not hide its
-        // state.
-        const trouble = cells.find(({ tone }) => tone === 'bad' || tone === 'warning');
-        const tone = trouble?.tone ?? 'selection';
-        const text = textOf(joined);
-        const padded = plain(text + ' '.repeat(Math.max(width - 1 - widthOf(text), 0)), tone);
-        const bar = [...plain(mark, tone), ...highlight(padded, found)];
+        // A cell that reports a problem keeps its color, so that selecting a row neither hides nor spreads it.
+        const toned = joined.map(({ text, tone }): Span => {
+          return { text, tone: tone === 'bad' || tone === 'warning' ? tone : 'selection' };
+        });
+        const padding = ' '.repeat(Math.max(width - 1 - widthOf(textOf(joined)), 0));
+        const bar = [
+          ...plain(mark, 'selection'),
+          ...highlight([...toned, ...plain(padding, 'selection')], found),
+        ];
         return <Row key={at} line={bar} width={width} inverse />;
       })}
     </>

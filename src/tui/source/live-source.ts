@@ -21,7 +21,7 @@ import { followFolder } from './read-keys.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 import { UpdateBuffer } from './update-buffer.ts';
 
-const limits = { roleMs: 1000, callMs: 2000, logEntries: 20, logLines: 50 } as const;
+const limits = { roleMs: 1000, callMs: 2000, logEntries: 50, logLines: 50 } as const;
 
 /**
  * A group of polling loops that start and stop together. `name` identifies their target, such as an address or a key.

@@ -47,7 +47,7 @@ it('keeps the visited folders and their values when no node responds', async () 
   expect(header).not.toContain('10.0.0.1');
 
   store.dispatch({ type: 'prefixLeft' });
-  await shows(/Keys .*STALE.*\n.*▸cfg\/.*8080/);
+  await shows(/Keys .*STALE[^▸]*8080[^▸]*▸cfg\//);
   store.dispatch({ type: 'valuesToggled' });
   expect(screenText(store.getState())).not.toContain('8080');
 });

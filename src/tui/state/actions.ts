@@ -112,13 +112,18 @@ export type UiAction =
       readonly step?: number;
       /** The current scroll offset in lines. */
       readonly from: number;
-      readonly pane: 'help' | 'console' | 'detail';
+      readonly pane: 'help' | 'console' | 'detail' | 'confirm';
     }
   | { readonly type: 'dialogOpened'; readonly dialog: Dialog }
   | { readonly type: 'choiceMoved'; readonly by: 1 | -1 }
   | { readonly type: 'changeProposed'; readonly change: Change }
-  | { readonly type: 'costReceived'; readonly change: Change; readonly cost: readonly Line[] }
-  | { readonly type: 'answerChosen'; readonly choice: Confirmation['choice'] }
+  /** Ignored unless the first offer is for the change in the open dialog. */
+  | { readonly type: 'offersLoaded'; readonly offers: Confirmation['offers'] }
+  | {
+      readonly type: 'answerChosen';
+      readonly choice: Confirmation['choice'];
+      readonly offered?: number;
+    }
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly editor: Editor }

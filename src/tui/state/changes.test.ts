@@ -72,7 +72,7 @@ it('replaces and deletes nothing that the user has not seen', async () => {
 
 it('undoes a change, and only those later changes that the user has seen', async () => {
   for (const value of '123') cluster.setKeys({ a: value });
-  const undo = (last: number) => run(undoChange({ key: 'a', revision: 2 }, last, true).command);
+  const undo = (last: number) => run(undoChange({ key: 'a', revision: 2 }, last).command);
   expect(await undo(2)).toMatch(/^failed/);
   expect(await stored()).toEqual({ a: '3' });
   await undo(3);

@@ -1,15 +1,26 @@
+import { count } from '../../shared/text/quantity.ts';
 import { joinCommands, quoteWord } from '../../terminal/shell-words.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { valueDiff } from '../../terminal/value-diff.ts';
+import { isBrokenJson } from '../../terminal/value-lines.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 
 /**
  * A change triggered by a shortcut, expressed as a REPL command that the user confirms and then sees in the console.
  */
 export interface Change {
-  /** The dialog title. Its first word labels the confirm button. */
   readonly title: string;
+  /** The label of the confirm button. Defaults to the title's first word. */
+  readonly button?: string;
   readonly command: string;
   /** A read-only command that previews the change's impact. */
   readonly previewCommand?: string | undefined;
+  /** The impact, if it is known without a command. */
+  readonly preview?: readonly Line[];
+  /** The revision that the change undoes, of which it may cover only one key. */
+  readonly undoes?: number;
+  /** Confirms the success of a command that prints nothing. */
+  readonly doneText?: string;
   /**
    * A command to add to the console history, so that the user can press Up to retry a failed save. It works from any
    * folder.
@@ -23,15 +34,28 @@ export interface Change {
   readonly opensEditor?: boolean;
 }
 
+type PreviewedChange = Change & { readonly previewCommand: string };
+
 /**
  * Builds a conditional `set` command. With `revision`, the key must still be at that revision, and its TTL is
  * preserved. Without `revision`, the key must not exist. No shell was involved, so `--` skips the checks of spelling.
  */
-export function setKey(key: string, value: string, revision: number | undefined): Change {
+export function setKey(
+  key: string,
+  value: string,
+  revision: number | undefined,
+  stored?: Uint8Array,
+): Change {
   const isNew = revision === undefined;
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
+  const after = Buffer.from(value);
+  const isBroken = stored !== undefined && isBrokenJson(stored, after);
   return {
-    title: `Set ${key}`,
+    title: `${isNew ? 'Create' : 'Set'} ${key}`,
+    preview: [
+      ...(isBroken ? [plain('The value is no longer valid JSON.', 'bad')] : []),
+      ...valueDiff(stored, after),
+    ],
     command: `set ${flags} -- ${joinCommands([[key, value]])}`,
     retry: `set ${flags} -- ${joinCommands([[`~/${key}`, value]])}`,
     selectAfter: isNew ? key : undefined,
@@ -49,7 +73,7 @@ export function editKey(key: string, showsValues: boolean): Change {
 
 export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Change {
   return {
-    title: `${verb === 'copy' ? 'Copy' : 'Rename'} ${key}`,
+    title: `${verb === 'copy' ? 'Copy' : 'Rename'} ${key} to ${to}`,
     command: buildCommand(verb, key, to),
     selectAfter: to,
   };
@@ -61,29 +85,42 @@ export function expireKey(key: string, ttl: string): Change {
     ttl === 'never' ? 'ttl --clear' : `ttl --set ${quoteWord(ttl)}`,
     key,
   );
-  return { title: `Change the TTL of ${key}`, command };
+  return {
+    title: ttl === 'never' ? `Clear the TTL of ${key}` : `Expire ${key} in ${ttl}`,
+    command,
+  };
 }
 
 export function deleteKey(key: string, revision: number | undefined): Change {
   return withDryRun(`Delete ${key}`, revision ? `delete --if-rev ${revision}` : 'delete', key);
 }
 
-/**
- * Reverts a key to revision `to`. `last` is the latest revision that the user has seen. While values are hidden, passes
- * -q so that `revert` does not print them.
- */
-export function revertKey(key: string, to: number, last: number, showsValues: boolean): Change {
-  const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;
-  return withDryRun(`Revert ${key} to revision ${to}`, start, key);
+/** Reverts a key to revision `to`. `last` is the latest revision that the user has seen. */
+export function revertKey(key: string, to: number, last: number): Change {
+  const start = `revert -y -q --to ${to} --if-rev ${last}`;
+  return {
+    ...withDryRun(`Revert ${key} to revision ${to}`, start, key),
+    doneText: `reverted ${key} to revision ${to}`,
+  };
 }
 
 type KeyAt = { readonly key: string; readonly revision: number };
 
 /** Like `revertKey`, but restores the state before `revision`, which also discards any changes up to `last`. */
-export function undoChange({ key, revision }: KeyAt, last: number, showsValues: boolean): Change {
+export function undoChange({ key, revision }: KeyAt, last: number): Change {
   const [force, later] = last > revision ? [' --force', ' and all later changes'] : ['', ''];
-  const start = `revert -y${showsValues ? '' : ' -q'} --undo ${revision}${force} --if-rev ${last}`;
-  return withDryRun(`Undo revision ${revision}${later} of ${key}`, start, key);
+  const start = `revert -y -q --undo ${revision}${force} --if-rev ${last}`;
+  const what = `revision ${revision}${later} of ${key}`;
+  return { ...withDryRun(`Undo ${what}`, start, key), undoes: revision, doneText: `undid ${what}` };
+}
+
+/** Undoes the whole command that wrote `revision`. It fails if one of the keys has changed since. */
+export function undoCommand(revision: number, prefix: string, keys?: number): PreviewedChange {
+  const words = ['revert', '-y', '-q', '--undo', `${revision}`, '--whole'];
+  const start = joinCommands([prefix === '' ? words : [...words, `--prefix=${prefix}`]]);
+  const all = keys === undefined ? 'all keys' : `all ${count(keys, 'key')}`;
+  const what = `the command at revision ${revision} for ${all}`;
+  return { ...withDryRun(`Undo ${what}`, start), button: `Undo ${all}`, doneText: `undid ${what}` };
 }
 
 export function deleteFolder(prefix: string): Change {
@@ -126,7 +163,7 @@ export function nodeChanges(node: NodeRow): readonly Change[] {
   ];
 }
 
-function withDryRun(title: string, start: string, ...operands: readonly string[]): Change {
+function withDryRun(title: string, start: string, ...operands: readonly string[]): PreviewedChange {
   return {
     title,
     command: buildCommand(start, ...operands),

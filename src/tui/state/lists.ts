@@ -12,7 +12,7 @@ import {
   type Table,
   withFilterHighlight,
 } from '../lists/table.ts';
-import { timelineColumns } from '../lists/timeline.ts';
+import { timelineColumns } from '../timeline/entry-text.ts';
 import {
   clusterOffsetMs,
   keysQuery,

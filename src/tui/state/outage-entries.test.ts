@@ -3,6 +3,7 @@ import { arrive, exampleCluster } from '../../../test/support/tui/example-dashbo
 import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
 import { screenText } from '../screen/dashboard.tsx';
+import { formatEntry } from '../timeline/entry-text.ts';
 import type { Update } from './actions.ts';
 import { shownTimeline } from './selectors.ts';
 import { type DashboardState, initialState } from './state.ts';
@@ -144,7 +145,7 @@ describe('an outage', () => {
     const state = arrive(dashboard([healthy, lost(91, 'n2 n3', 1)]), startMs + 104_000, [
       clusterAt(104, undefined),
     ]);
-    expect(shownTimeline(state)[0]?.text).toBe('outage: no leader for at least 14 s from 14:01:30');
+    expect(shownTexts(state)[0]?.text).toBe('outage: no leader for at least 14 s from 14:01:30');
   });
 
   it('excludes the time in which the dashboard saw a leader', () => {
@@ -159,7 +160,7 @@ describe('an outage', () => {
       { type: 'disconnected', reason: 'timeout', retryAtMs: 0 },
     ]);
     const back = arrive(cut, startMs + 130_000, [{ type: 'connected' }]);
-    expect(shownTimeline(back).map(({ text }) => text)).toEqual([
+    expect(shownTexts(back).map(({ text }) => text)).toEqual([
       'no node served the dashboard for 30 s',
       'n1 elected at 14:00:00',
     ]);
@@ -179,7 +180,7 @@ it.each([
     elected(11.2, 'n2 n3', 'n2', 2),
     ...slow,
   ]);
-  expect(shownTimeline(state)[0]?.text).toContain('n2 elected');
+  expect(shownTexts(state)[0]?.text).toContain('n2 elected');
   const text = screenText({ ...state, ui: { ...state.ui, size: { columns, rows } } });
   expect(text.split('n2 elected')).toHaveLength(2);
 });
@@ -199,6 +200,22 @@ it('shows the fix for the worst problem at 80x24, and how long that problem has 
   expect(screenText(arrive(begun, startMs + 117_000, []))).toMatch(
     /Findings {2}critical for 12s.*there is no leader.*mokv data recover.*2 more: run doctor/s,
   );
+});
+
+it('shows a fix once, below all the problems that share it', () => {
+  const findings = ['n2', 'n3'].map(
+    (id) =>
+      ({
+        code: 'unreachable',
+        severity: 'warning',
+        what: `${id} is down`,
+        evidence: '',
+        fix: 'start it',
+      }) as const,
+  );
+  const value = { ...exampleCluster, findings };
+  const screen = screenText(arrive(dashboard([]), startMs + 105_000, [{ type: 'cluster', value }]));
+  expect(screen).toMatch(/n2 is down.*\n.*n3 is down.*\n.*do: start it.*\n╰/);
 });
 
 /** Returns a dashboard that has received the reports, and saw a leader after 100 s. */
@@ -226,5 +243,9 @@ function clusterAt(second: number, leaderId: string | undefined): Update {
 }
 
 function outagesOf(state: DashboardState): readonly string[] {
-  return shownTimeline(state).flatMap(({ text }) => (text.startsWith('outage') ? [text] : []));
+  return shownTexts(state).flatMap(({ text }) => (text.startsWith('outage') ? [text] : []));
+}
+
+function shownTexts(state: DashboardState) {
+  return shownTimeline(state).map(formatEntry);
 }

@@ -1,7 +1,5 @@
-import { formatTimeOfDay } from '../../shared/text/quantity.ts';
-import { formatSpan } from '../lists/events.ts';
-import type { Outage } from '../lists/outages.ts';
-import type { TimelineEntry } from '../lists/timeline.ts';
+import type { TimelineEntry } from '../timeline/entry.ts';
+import type { Outage } from '../timeline/outages.ts';
 import type { ClusterState } from './model.ts';
 import type { DashboardState } from './state.ts';
 
@@ -39,8 +37,7 @@ export function outageEntries(
       .map(({ fromMs, toMs }) => ({
         id: `disconnection ${fromMs}`,
         timeMs: toMs + stepMs,
-        text: `no node served the dashboard for ${formatSpan(toMs - fromMs)}`,
-        tone: 'warning' as const,
+        fact: { type: 'disconnected', durationMs: toMs - fromMs } as const,
         events: [],
       })),
   ];
@@ -60,18 +57,8 @@ function afterLastLeader(
   return seen && minority.length > 0 ? { ...outage, fromMs: seen + stepMs, minority: [] } : outage;
 }
 
-function outageEntry(
-  { fromMs, toMs, onset, minority }: Outage,
-  heardAtMs: number,
-  atMs: number,
-): TimelineEntry {
-  const span = `${onset === 'exact' && toMs ? '' : 'at least '}${formatSpan((toMs ?? heardAtMs) - fromMs)}`;
-  const seenBy = minority.length > 0 ? `, as seen by ${minority.toSorted().join(', ')}` : '';
-  return {
-    id: `outage ${fromMs}`,
-    timeMs: toMs ?? atMs,
-    text: `${toMs ? 'outage ended' : 'outage'}: no leader for ${span} from ${formatTimeOfDay(fromMs)}${seenBy}`,
-    tone: toMs ? 'warning' : 'bad',
-    events: [],
-  };
+function outageEntry(outage: Outage, heardAtMs: number, atMs: number): TimelineEntry {
+  const { fromMs, toMs } = outage;
+  const fact = { type: 'outage', outage, durationMs: (toMs ?? heardAtMs) - fromMs } as const;
+  return { id: `outage ${fromMs}`, timeMs: toMs ?? atMs, fact, events: [] };
 }

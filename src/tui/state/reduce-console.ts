@@ -1,7 +1,7 @@
 import { folderLabel } from '../../terminal/folder-label.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
-import type { Reducers } from './actions.ts';
+import type { Action, Reducers } from './actions.ts';
 import { type ConsoleRow, type ConsoleState, type DashboardState, withUi } from './state.ts';
 
 const limits = {
@@ -20,6 +20,7 @@ export const consoleReducers = {
       rows: trimRows([...state.ui.console.rows, { line: commandLine(line, folder), route: [] }]),
       activity: 'running',
       scroll: undefined,
+      isCollapsed: false,
     }),
   commandPrinted: (state, { lines, isQuestion }) =>
     withConsole(state, {
@@ -36,10 +37,16 @@ export const consoleReducers = {
     const { rows, activity } = state.ui.console;
     // Insert the message above a running command, so that the command's output stays directly below it.
     const at = activity === 'idle' ? rows.length : lastCommand(rows);
-    const noted = rows.toSpliced(at, 0, { line: title, route: [] }, ...wrapRows(state, lines));
+    const noted = rows.toSpliced(
+      at,
+      0,
+      { line: title, route: [], isNote: true },
+      ...wrapRows(state, lines),
+    );
     return withConsole(state, {
       rows: trimRows(noted),
       scroll: activity === 'idle' || lines.length === 0 ? undefined : at,
+      isCollapsed: false,
     });
   },
   consoleCleared: (state) => {
@@ -52,6 +59,22 @@ export const consoleReducers = {
   consoleFolderChanged: (state, { folder }) => withConsole(state, { folder }),
   consoleToggled: (state) => withConsole(state, { isLarge: !state.ui.console.isLarge }),
 } satisfies Partial<Reducers>;
+
+const navigation: ReadonlySet<Action['type']> = new Set([
+  'viewChosen',
+  'viewStepped',
+  'selectionMoved',
+  'detailOpened',
+  'prefixEntered',
+  'prefixLeft',
+  'dismissed',
+]);
+
+/** Collapses the console if the action shows that the user has moved on to another pane. */
+export function withConsoleLeft(state: DashboardState, { type }: Action): DashboardState {
+  const hasLeft = navigation.has(type) && !state.ui.console.isCollapsed;
+  return hasLeft ? withConsole(state, { isCollapsed: true }) : state;
+}
 
 export function consolePrompt(folder: string): string {
   return `${folderLabel(folder)}> `;

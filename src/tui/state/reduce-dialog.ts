@@ -14,22 +14,33 @@ export const dialogReducers = {
     // name.
     const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
     const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
+    const preview = change.previewCommand === undefined ? (change.preview ?? []) : undefined;
     return withUi(state, {
-      dialog: { type: 'confirm', change, preview: undefined, typed: '', choice },
+      dialog: {
+        type: 'confirm',
+        offers: [{ change, preview }],
+        offered: 0,
+        scroll: 0,
+        typed: '',
+        choice,
+      },
       notice: undefined,
     });
   },
-  costReceived: (state, { change, cost: preview }) => {
+  offersLoaded: (state, { offers }) => {
     const { dialog } = state.ui;
-    return dialog?.type === 'confirm' && dialog.change === change
-      ? updateConfirmation(state, { preview })
+    return dialog?.type === 'confirm' && dialog.offers[0].change === offers[0].change
+      ? updateConfirmation(state, { offers })
       : state;
   },
-  answerChosen: (state, { choice }) => updateConfirmation(state, { choice }),
+  answerChosen: (state, { choice, offered = 0 }) => updateConfirmation(state, { choice, offered }),
   answerTyped: (state, { text }) => updateConfirmation(state, { typed: text }),
 } satisfies Partial<Reducers>;
 
-function updateConfirmation(state: DashboardState, fields: Partial<Confirmation>): DashboardState {
+export function updateConfirmation(
+  state: DashboardState,
+  fields: Partial<Confirmation>,
+): DashboardState {
   const { dialog } = state.ui;
   return dialog?.type === 'confirm' ? withUi(state, { dialog: { ...dialog, ...fields } }) : state;
 }

@@ -1,6 +1,7 @@
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
+import { updateConfirmation } from './reduce-dialog.ts';
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
 import { openChange, readOnlyMessage, shownCluster, valueSearchText } from './selectors.ts';
@@ -186,6 +187,8 @@ function applyScroll(state: DashboardState, scrolling: Scrolling): DashboardStat
   switch (scrolling.pane) {
     case 'help':
       return withUi(state, { dialog: { type: 'help', scroll } });
+    case 'confirm':
+      return updateConfirmation(state, { scroll });
     case 'console': {
       // Scrolling to the bottom resumes following a running command's output.
       const follows = console.activity !== 'idle' && scroll >= scrolling.lines - scrolling.page;

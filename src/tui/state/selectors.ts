@@ -1,7 +1,8 @@
 import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, parseSearch } from '../lists/keys.ts';
 import type { Condition } from '../lists/nodes.ts';
-import { buildTimeline, type TimelineEntry } from '../lists/timeline.ts';
+import type { TimelineEntry } from '../timeline/entry.ts';
+import { buildTimeline } from '../timeline/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
 import { outageEntries } from './outage-entries.ts';
 import type { DashboardState, OpenChange } from './state.ts';

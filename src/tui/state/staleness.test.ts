@@ -10,6 +10,7 @@ import { screenText } from '../screen/dashboard.tsx';
 import type { Update } from './actions.ts';
 import { buildList } from './lists.ts';
 import { staleAgeMs } from './staleness.ts';
+import { reduce } from './store.ts';
 
 function clusterAt(atMs: number, leaderId: string | undefined): Update {
   const heard = { ...exampleCluster.heard, statusAtMs: atMs };
@@ -55,5 +56,6 @@ it('shows no error rate while no request arrives', () => {
   }));
   const idle = ['n1', 'n2'].map((nodeId) => ({ type: 'load', nodeId, buckets }) as const);
   const dashboard = exampleDashboard({ size: { columns: 120, rows: 40 } });
-  expect(screenText(arrive(dashboard, exampleNowMs + 60_000, idle))).toContain('errors - ');
+  const overview = reduce(dashboard, { type: 'viewChosen', view: 'nodes' });
+  expect(screenText(arrive(overview, exampleNowMs + 60_000, idle))).toContain('errors - ');
 });

@@ -173,9 +173,12 @@ export type Dialog =
 
 export interface Confirmation {
   readonly type: 'confirm';
-  readonly change: Change;
-  /** A preview of the change's impact: the output of `change.previewCommand`. */
-  readonly preview: readonly Line[] | undefined;
+  /** The change that the user asked for, and a broader one if there is one. Each has a button. */
+  readonly offers: readonly [Offer, ...Offer[]];
+  /** The index of the offer that is shown. */
+  readonly offered: number;
+  /** The preview's scroll offset in lines. */
+  readonly scroll: number;
   /** The text typed into the dialog. On a production cluster, the user must type the cluster name to confirm. */
   readonly typed: string;
   /**
@@ -184,6 +187,16 @@ export interface Confirmation {
    * to select a button.
    */
   readonly choice: 'none' | 'required' | 'cancel' | 'confirm';
+}
+
+export interface Offer {
+  readonly change: Change;
+  /** The change's impact. Undefined until its dry run has finished. */
+  readonly preview: readonly Line[] | undefined;
+}
+
+export function shownOffer({ offers, offered }: Confirmation): Offer {
+  return offers[offered] ?? offers[0];
 }
 
 /** The state of a text input. */
@@ -207,6 +220,8 @@ export type Purpose =
       readonly type: 'value';
       readonly key: string;
       readonly revision: number | undefined;
+      /** The value that a save would replace, if it may be shown. */
+      readonly stored?: Uint8Array | undefined;
       readonly notes?: readonly string[];
     }
   | { readonly type: 'copy' | 'rename' | 'ttl'; readonly key: string };
@@ -219,6 +234,8 @@ export interface ConsoleState {
   readonly scroll: number | undefined;
   /** Whether the console expands over the view while it has focus. */
   readonly isLarge: boolean;
+  /** Whether the user has moved on since the last output began, which shrinks it to one line. */
+  readonly isCollapsed: boolean;
   /** The current folder, as set by `cd`. Empty at the root. */
   readonly folder: string;
 }
@@ -228,6 +245,8 @@ export interface ConsoleRow {
   readonly line: Line;
   /** The node that served the command, and its latency. Set only on command rows. */
   readonly route?: Line;
+  /** Marks the title of a message from the dashboard, which is laid out like a command. */
+  readonly isNote?: true;
 }
 
 export interface Notice {
@@ -241,7 +260,10 @@ export interface Notice {
 export const emptyResource: Resource<never> = { latest: undefined, failure: undefined };
 const plainList: ListState = { selectedId: undefined, sort: undefined, filter: '' };
 
-/** Creates the state before the first response. The size defaults to 80x24 for terminals that do not report one. */
+/** Assumed for terminals that do not report their size. */
+export const defaultSize = { columns: 80, rows: 24 } as const;
+
+/** Creates the state before the first response. */
 export function initialState({
   setup,
   nowMs,
@@ -250,7 +272,7 @@ export function initialState({
   writes,
   mouse = 'on',
   view = setup.host === 'dev' ? 'nodes' : 'keys',
-  size = { columns: 80, rows: 24 },
+  size = defaultSize,
 }: {
   readonly setup: Setup;
   readonly nowMs: number;
@@ -312,7 +334,14 @@ export function initialState({
       detail: undefined,
       dialog: undefined,
       prompt: undefined,
-      console: { rows: [], activity: 'idle', scroll: undefined, isLarge: false, folder: '' },
+      console: {
+        rows: [],
+        activity: 'idle',
+        scroll: undefined,
+        isLarge: false,
+        isCollapsed: true,
+        folder: '',
+      },
       notice: undefined,
     },
   };

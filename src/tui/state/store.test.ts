@@ -252,11 +252,12 @@ describe('keys', () => {
 it('a change receives its preview only while its own dialog is open', () => {
   const change = { title: 'Remove n3', command: 'member remove n3' };
   const asked = played(state, { type: 'changeProposed', change });
-  const cost = [plain('2 voters then')];
-  expect(played(asked, { type: 'costReceived', change, cost }).ui.dialog).toMatchObject({
-    preview: cost,
+  const offer = { change, preview: [plain('2 voters then')] };
+  expect(played(asked, { type: 'offersLoaded', offers: [offer] }).ui.dialog).toMatchObject({
+    offers: [offer],
   });
-  expect(played(asked, { type: 'costReceived', change: { ...change }, cost })).toBe(asked);
+  const other = { ...offer, change: { ...change } };
+  expect(played(asked, { type: 'offersLoaded', offers: [other] })).toBe(asked);
 });
 
 describe('panes', () => {

@@ -1,5 +1,5 @@
 import type { Action, Reducers } from './actions.ts';
-import { consoleReducers } from './reduce-console.ts';
+import { consoleReducers, withConsoleLeft } from './reduce-console.ts';
 import { dialogReducers } from './reduce-dialog.ts';
 import { listReducers } from './reduce-list.ts';
 import { paneReducers } from './reduce-pane.ts';
@@ -38,7 +38,7 @@ export function createDashboardStore(initial: DashboardState): DashboardStore {
  * when nothing changes.
  */
 export function reduce(state: DashboardState, action: Action): DashboardState {
-  return reduceAs(action.type, state, action);
+  return reduceAs(action.type, withConsoleLeft(state, action), action);
 }
 
 const reducers: Reducers = {

@@ -35,15 +35,9 @@ export function textSubscriptionsOf({ ui, cluster }: DashboardState): Subscripti
   return { clients: members?.sort((one, other) => (one.id < other.id ? -1 : 1)) };
 }
 
-/** Whether the terminal is large enough to show the load and events panes alongside the main view. */
-export function isLargeScreen({ columns, rows }: DashboardState['ui']['size']): boolean {
-  return columns >= 100 && rows >= 30;
-}
-
 /** Derives the subscriptions from the visible panes. */
 export function subscriptionsOf(state: DashboardState): Subscriptions {
-  const { view, detail, size, watch } = state.ui;
-
+  const { view, detail, watch } = state.ui;
   const { prefix = '', fromRevision, since = '' } = watch ?? {};
   const query = keysQuery(state);
   const hasPreview = view === 'keys' || view === 'nodes';
@@ -56,10 +50,7 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
       entry?.type === 'group'
         ? { prefix: entry.prefix, rows: query.rows, values: query.values, consistency }
         : undefined,
-    keys:
-      hasPreview || (isLargeScreen(size) && (view === 'load' || view === 'events'))
-        ? query
-        : undefined,
+    keys: hasPreview ? query : undefined,
     raft: view === 'raft',
     changes: watch && { prefix, fromRevision, since },
     leases: view === 'leases' || view === 'locks',

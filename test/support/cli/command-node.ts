@@ -37,6 +37,9 @@ function nodeBetween(before: Hook, after: Hook, sharesClient: boolean) {
     get kv() {
       return kv;
     },
+    get environment() {
+      return environmentOf(node);
+    },
     run(line: string | readonly string[], options?: CommandRun) {
       return runAgainst(node, line, { ...options, clients });
     },
@@ -83,17 +86,14 @@ export function runAgainst(
   line: string | readonly string[],
   options?: CommandRun,
 ) {
-  const { ca: cacert, cert, key } = node.certificates ?? {};
-  const environment = {
-    endpoints: formatHostPort(node.address),
-    cacert,
-    cert,
-    key,
-    noColor: '1',
-    ...options?.environment,
-  };
+  const environment = { ...environmentOf(node), ...options?.environment };
   return runCommand(typeof line === 'string' ? line.split(' ') : line, {
     ...options,
     environment,
   });
+}
+
+function environmentOf({ address, certificates }: EmbeddedNode) {
+  const { ca: cacert, cert, key } = certificates ?? {};
+  return { endpoints: formatHostPort(address), cacert, cert, key, noColor: '1' };
 }

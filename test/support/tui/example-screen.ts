@@ -4,6 +4,7 @@ import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { commonPrefix } from '../../../src/shared/text/common-prefix.ts';
+import type { LineTerminal } from '../../../src/terminal/command-shell.ts';
 import { plain } from '../../../src/terminal/styled-text.ts';
 import type { ScreenOptions } from '../../../src/tui/effects/screen-options.ts';
 import { runScreen } from '../../../src/tui/run-screen.tsx';
@@ -88,18 +89,10 @@ export function exampleShell(asked: string[]): ScreenOptions['shell'] {
   return {
     commands: ['rename', 'count'],
     history: { entries, add: async (line) => void entries.unshift(line) },
-    run: async (line, { onLine, onAttempt, ask, lend, signal, readOnlyHint }) => {
+    run: async (line, { onLine, onReport, onAttempt, ask, lend, signal, readOnlyHint }) => {
       asked.push(`run ${line}${readOnlyHint === undefined ? '' : ', read-only'}`);
-      if (line === 'failover') {
-        onAttempt?.({
-          method: '',
-          server: '10.0.0.1:8400',
-          nodeId: 'n1',
-          ms: 1,
-          failure: new MokvError('UNAVAILABLE', 'refused'),
-        });
-        onAttempt?.({ method: '', server: '10.0.0.2:8400', ms: 1, failure: undefined });
-      }
+      if (line === 'failover') failOver(onAttempt);
+      onReport?.({ type: 'result', lines: [`impact of ${line}`] });
       if (line === 'many') for (let at = 1; at <= 50; at += 1) onLine(plain(`row\t${at}`));
       else if (line === 'ask') onLine(plain(`you said "${await ask?.('Delete 2 keys? [y/N] ')}"`));
       else onLine(plain(`output of ${line}`));
@@ -122,6 +115,12 @@ export function exampleShell(asked: string[]): ScreenOptions['shell'] {
     folder: () => (asked.includes('run cd cfg') ? 'cfg/' : ''),
     close: async () => undefined,
   };
+}
+
+function failOver(onAttempt: LineTerminal['onAttempt']): void {
+  const failure = new MokvError('UNAVAILABLE', 'refused');
+  onAttempt?.({ method: '', server: '10.0.0.1:8400', nodeId: 'n1', ms: 1, failure });
+  onAttempt?.({ method: '', server: '10.0.0.2:8400', ms: 1, failure: undefined });
 }
 
 export function exampleSource(asked: string[]): ScreenOptions['source'] {

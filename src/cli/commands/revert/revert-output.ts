@@ -31,7 +31,7 @@ export async function printExplanation(
   run: LocalRun<{ readonly to: RevisionOrTime | undefined }>,
   revert: PreparedRevert,
 ): Promise<void> {
-  const { reversal, plan, skipped, remainder, scope } = revert;
+  const { reversal, plan, skipped, remainder, wholePrefix, scope } = revert;
   const [first, last] = [reversal.undone[0], reversal.undone.at(-1)];
   if (first && last) {
     const span =
@@ -47,8 +47,11 @@ export async function printExplanation(
       one === skipped.at(-1) ? skippedKeysHint(skipped, reversal.destination.isBackup) : undefined,
   }));
   // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
-  for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder])
+  for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder]) {
+    run.onReport?.({ type: 'warning', message });
     await write(run.stderr, formatStderrMessage(message, hint));
+  }
+  if (wholePrefix !== undefined) run.onReport?.({ type: 'remainder', prefix: wholePrefix });
   if (plan.changes.length > 0) return;
   const hint =
     reversal.target &&

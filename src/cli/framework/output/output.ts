@@ -51,6 +51,10 @@ export async function printResult(run: LocalRun, result: Result): Promise<void> 
 /** Prints requested data, even with --quiet. */
 export function printData(run: LocalRun, result: Result): Promise<void> {
   if (isJson(run.options.output)) return printJson(run, [result.record]);
+  run.onReport?.({
+    type: 'result',
+    lines: 'lines' in result ? result.lines : result.text.split('\n'),
+  });
   return 'lines' in result
     ? writeLines(run.stdout, result.lines)
     : write(run.stdout, `${result.text}\n`);
@@ -72,13 +76,18 @@ export function printJsonList(
 
 /** Prints an informational note on stderr. Suppressed by --quiet and by JSON output. */
 export async function printNote(run: LocalRun, note: string, hint?: string): Promise<void> {
-  if (!isJson(run.options.output)) await printWarning(run, note, hint);
+  if (!isJson(run.options.output)) await printMessage(run, note, hint);
 }
 
 /** Like printNote, but also prints when the output is JSON. */
-export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
+export function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
+  run.onReport?.({ type: 'warning', message: warning });
+  return printMessage(run, warning, hint);
+}
+
+async function printMessage(run: LocalRun, message: string, hint?: string): Promise<void> {
   if (!run.options.quiet)
-    await write(run.stderr, formatStderrMessage(warning, hint, run.environment.program));
+    await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
 }
 
 /** Returns a callback that prints notes on stderr. Like errors, they appear even with --quiet or JSON output. */

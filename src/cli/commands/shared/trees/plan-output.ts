@@ -3,6 +3,7 @@ import { commonPrefixLength } from '../../../../shared/text/common-prefix.ts';
 import { diffLines } from '../../../../shared/text/diff-lines.ts';
 import { formatBytes } from '../../../../shared/text/quantity.ts';
 import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
+import type { PlannedValues } from '../../../../terminal/command-shell.ts';
 import { escapeBytes, escapeLine } from '../../../../terminal/escape-control.ts';
 import { plain } from '../../../../terminal/styled-text.ts';
 import { valueDiff } from '../../../../terminal/value-diff.ts';
@@ -30,6 +31,7 @@ export async function printPlan(
   showsValues: boolean = run.stdout.isTTY === true,
 ): Promise<void> {
   const { stdout, options, environment } = run;
+  run.onReport?.({ type: 'plan', changes: changes.map(valuesOf) });
   if (options.quiet || isJson(options.output)) return;
   const paint = await loadChalk(colorLevel(options, environment, stdout));
   const painted = (line: string): string => {
@@ -47,6 +49,14 @@ export async function printPlan(
     const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? formatValues(change) : ''}`;
     await writeRaw(stdout, text.split('\n').map(painted).join(''));
   }
+}
+
+function valuesOf(change: PlannedChange): PlannedValues {
+  return {
+    key: change.key,
+    before: change.action === 'create' ? undefined : change.before.value,
+    after: change.action === 'delete' ? undefined : change.after,
+  };
 }
 
 /** Whether a value is so simple that `"10" -> "20"` is easier to read than a diff. */

@@ -1,6 +1,4 @@
-import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
-import { decodeEvent } from '../../shared/events/event-codec.ts';
-import { type EventRow, reportsOf } from './events.ts';
+import { lastContactMs, type Report, reportsByNode } from './reports.ts';
 
 const limits = {
   /** A resumed node briefly follows a dead leader, whose buffered heartbeats it reads. That does not end an outage. */
@@ -34,22 +32,22 @@ type Step = { readonly node: string; readonly atMs: number } & (
  * node's states are reconstructed separately and then compared.
  */
 export function findOutages(
-  events: readonly EventRow[],
+  events: readonly Report[],
   voters: readonly string[],
 ): readonly Outage[] {
-  const reports = events.flatMap(reportsOf).sort((a, b) => a.timeMs - b.timeMs);
+  const reports = events.flatMap(reportsByNode).sort((a, b) => a.timeMs - b.timeMs);
   const steps = [...Map.groupBy(reports, ({ seenBy }) => seenBy.join())]
     .flatMap(([node, own]) => stepsOf(node, own))
     .sort((a, b) => a.atMs - b.atMs);
-  const changes = reports.filter(({ type }) => type === 'configuration');
+  const changes = reports.flatMap((one) =>
+    'index' in one && one.type === 'configuration' ? [one] : [],
+  );
   return leaderlessPeriods(steps, voters).filter(({ fromMs, toMs, isProven, term }) => {
     // Neither a new cluster that waits for its first leader nor nodes that wait to be added are down.
     const isNew = changes.some(
-      ({ timeMs, fields }) =>
+      ({ timeMs, index }) =>
         timeMs >= fromMs &&
-        (fields?.index === '1'
-          ? timeMs <= (toMs ?? timeMs)
-          : !term && timeMs <= (toMs ?? 0) + limits.blipMs),
+        (index === 1 ? timeMs <= (toMs ?? timeMs) : !term && timeMs <= (toMs ?? 0) + limits.blipMs),
     );
     return !isNew && (isProven || term !== undefined || toMs === undefined);
   });
@@ -118,7 +116,7 @@ function withWitnesses(
   };
 }
 
-function stepsOf(node: string, reports: readonly EventRow[]): readonly Step[] {
+function stepsOf(node: string, reports: readonly Report[]): readonly Step[] {
   let steps: Step[] = [{ node, atMs: reports[0]?.timeMs ?? 0, type: 'unknown' }];
   let lastMs = reports[0]?.timeMs ?? 0;
   let isBehind = false;
@@ -126,22 +124,19 @@ function stepsOf(node: string, reports: readonly EventRow[]): readonly Step[] {
   const endRun = (): void => {
     if (steps.at(-1)?.type !== 'stopped') steps.push({ node, atMs: lastMs, type: 'unknown' });
   };
-  for (const report of reports) {
-    const event = decodeEvent(report);
-    const at = { node, atMs: report.timeMs };
+  for (const event of reports) {
+    const at = { node, atMs: event.timeMs };
     const last = steps.at(-1);
-    if (event && 'kind' in event && event.kind === 'behind')
-      isBehind = event.code === 'alarm-raised';
-    if (event?.code === 'started') {
+    if ('kind' in event && event.kind === 'behind') isBehind = event.code === 'alarm-raised';
+    if (event.code === 'started') {
       endRun();
       steps.push({ ...at, type: 'searching', onset: 'started' });
-    } else if (event?.code === 'stalled') {
+    } else if (event.code === 'stalled') {
       const fromMs = at.atMs - event.duration_ms;
       steps = steps.filter(({ atMs }) => atMs <= fromMs);
       steps.push({ node, atMs: fromMs, type: 'stalled' }, { type: 'unknown', ...last, ...at });
-    } else if (event && last?.type !== 'stopped')
-      steps.push(...stepsFrom(event, at, last, isBehind));
-    lastMs = report.timeMs;
+    } else if (last?.type !== 'stopped') steps.push(...stepsFrom(event, at, last, isBehind));
+    lastMs = event.timeMs;
   }
   endRun();
   return steps;
@@ -149,7 +144,7 @@ function stepsOf(node: string, reports: readonly EventRow[]): readonly Step[] {
 
 /** @param isBehind Whether the node may have read old heartbeats, which makes its last contact seem too recent. */
 function stepsFrom(
-  event: ClusterEvent,
+  event: Report,
   at: Pick<Step, 'node' | 'atMs'>,
   last: Step | undefined,
   isBehind: boolean,
@@ -160,9 +155,8 @@ function stepsFrom(
   if (event.code === 'campaigning' && last?.type === 'unknown')
     return [{ ...at, type: 'searching', onset: 'noticed' }];
   if (event.code !== 'leader-lost') return [];
-  // Nodes of 0.2 and earlier omit `silent_ms`, the time since the last heartbeat.
   const { term, silent_ms } = event;
-  const atMs = Math.max(at.atMs - (silent_ms ?? 0), last?.atMs ?? 0);
+  const atMs = Math.max(lastContactMs(event), last?.atMs ?? 0);
   const loss = {
     ...at,
     atMs,

@@ -1,7 +1,6 @@
-import type { ClusterEvent } from '../../shared/events/cluster-event.ts';
-import type { Tone } from '../../terminal/styled-text.ts';
-import type { EventRow } from './events.ts';
+import type { Fact, LeaderLoss } from './entry.ts';
 import type { Outage } from './outages.ts';
+import type { Report } from './reports.ts';
 
 // A timeline under construction, and the operations on it. The rules for each kind of event are in timeline.ts.
 
@@ -24,23 +23,19 @@ export const limits = {
   failoverMs: 3000,
 } as const;
 
-export type Report = EventRow & (ClusterEvent | { readonly code: 'unknown' });
-
 /** A timeline entry under construction, which later events may still update. Its events are ordered oldest first. */
 export interface Line {
   readonly id: string;
   timeMs: number;
-  text: string;
-  tone: Tone;
-  electionTime?: 'alone' | 'included' | undefined;
-  /** The node that took over from a stopped leader. */
-  successor?: string;
-  isRemoval?: boolean;
-  /** Whether only one node missed another, so that either may be the one that is cut off. */
-  isOneSided?: boolean;
-  /** The user shown in the text as having requested the change. */
+  fact: Fact;
   requester?: string | undefined;
   readonly events: Report[];
+}
+
+/** An ongoing loss of the leader, and its timeline entry. */
+export interface Loss {
+  readonly line: Line;
+  readonly fact: LeaderLoss;
 }
 
 /** State accumulated while replaying the events. */
@@ -58,17 +53,13 @@ export interface Timeline {
    */
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
-  /** The timeline entry for an ongoing loss of the leader. Cleared once a leader is known again. */
-  leaderLoss?: Line | undefined;
+  /** Cleared once a leader is known again. */
+  leaderLoss?: Loss | undefined;
   readonly failovers: readonly Outage[];
 }
 
-export function addEntry(
-  timeline: Timeline,
-  { id, timeMs }: Report,
-  { text = '', tone = 'normal', topic = '' }: { text?: string; tone?: Tone; topic?: string },
-): Line {
-  const line = { id, timeMs, text, tone, events: [] };
+export function addEntry(timeline: Timeline, { id, timeMs }: Report, fact: Fact, topic = ''): Line {
+  const line = { id, timeMs, fact, events: [] };
   timeline.lines.add(line);
   timeline.latest.set(topic, line);
   return line;
@@ -84,16 +75,12 @@ export function recent(
   return line && timeline.lines.has(line) && event.timeMs - line.timeMs <= ms ? line : undefined;
 }
 
-export function rewrite(line: Line, text: string, tone: Tone): Line {
-  return Object.assign(line, { text, tone });
+export function withFact(line: Line, fact: Fact): Line {
+  return Object.assign(line, { fact });
 }
 
 export function absorb(timeline: Timeline, line: Line, part: Line): Line {
   timeline.lines.delete(part);
   line.events.push(...part.events);
   return line;
-}
-
-export function reporters(events: readonly Report[]): string {
-  return [...new Set(events.flatMap(({ seenBy }) => seenBy))].sort().join(', ');
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { decodeEvent, encodeEvent } from '../../shared/events/event-codec.ts';
-import type { EventRow } from './events.ts';
+import type { EventRow } from '../lists/events.ts';
+import { formatEntry } from './entry-text.ts';
 import { buildTimeline } from './timeline.ts';
 
 const startMs = new Date(2026, 0, 1, 14).getTime();
@@ -213,7 +214,10 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
 });
 
 function entriesOf(events: readonly EventRow[]) {
-  return buildTimeline(events, ['n1', 'n2', 'n3']).entries;
+  return buildTimeline(events, ['n1', 'n2', 'n3']).entries.map((entry) => ({
+    ...entry,
+    ...formatEntry(entry),
+  }));
 }
 
 /** Input and output are both oldest first. */

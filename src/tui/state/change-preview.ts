@@ -1,0 +1,36 @@
+import { count } from '../../shared/text/quantity.ts';
+import type { CommandReport, PlannedValues } from '../../terminal/command-shell.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { valueDiff } from '../../terminal/value-diff.ts';
+
+/** Larger plans are listed without values, and only in part. */
+const limits = { diffKeysMax: 50, keysMax: 1000, linesMax: 2000 } as const;
+
+/** Formats what a dry run reported: its problems, and then its plan or result. */
+export function previewLines(
+  reports: readonly CommandReport[],
+  showsValues: boolean,
+): readonly Line[] {
+  const problems = reports.flatMap((report) => {
+    if (report.type === 'error') return [plain(report.message, 'bad')];
+    return report.type === 'warning' ? [plain(report.message, 'warning')] : [];
+  });
+  const details = reports.flatMap((report) => {
+    if (report.type === 'plan') return planLines(report.changes, showsValues);
+    return report.type === 'result' ? report.lines.map((text) => plain(text)) : [];
+  });
+  return [...problems, ...details];
+}
+
+function planLines(changes: readonly PlannedValues[], showsValues: boolean): readonly Line[] {
+  const hasDiffs = showsValues && changes.length <= limits.diffKeysMax;
+  const lines: Line[] = [];
+  for (const [at, { key, before, after }] of changes.entries()) {
+    if (at >= limits.keysMax)
+      return [...lines, plain(`and ${count(changes.length - at, 'more key')}`, 'dim')];
+    const action = after === undefined ? 'delete' : before === undefined ? 'create' : 'update';
+    lines.push([...plain(key, 'name'), ...plain(`  ${action}`, 'dim')]);
+    if (hasDiffs && lines.length < limits.linesMax) lines.push(...valueDiff(before, after));
+  }
+  return lines;
+}
