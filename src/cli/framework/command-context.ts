@@ -58,6 +58,8 @@ export interface CommandContext {
   readonly onReport?: (report: CommandReport) => void;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
+  /** The full keys of a write in a REPL folder, such as `key "a/b"`. `printResult` moves them to its line. */
+  readonly resolvedKeys?: string[];
   /** Set only when `top` is launched by another command. */
   readonly dashboardHost?: DashboardHost;
 }

@@ -45,7 +45,10 @@ export function formatWriteResult(revision: number): string {
 
 /** Prints a command's result. --quiet suppresses text output, but not JSON. */
 export async function printResult(run: LocalRun, result: Result): Promise<void> {
-  if (!run.options.quiet || isJson(run.options.output)) await printData(run, result);
+  if (run.options.quiet && !isJson(run.options.output)) return;
+  if ('lines' in result) return printData(run, result);
+  const keys = run.resolvedKeys?.splice(0).map(escapeLine) ?? [];
+  await printData(run, { ...result, text: [result.text, ...keys].join('  ') });
 }
 
 /** Prints requested data, even with --quiet. */

@@ -47,8 +47,12 @@ export function inFolder(parsed: ParsedCommand): ParsedCommand {
     });
     declaration.checkPaths?.(run, ...typed);
     const isShown = traits.changesData && !run.options.quiet && !isJson;
-    if (isShown) await writeLines(run.stderr, paths.summary());
-    return declaration.action(withOptions(run, options), ...values);
+    const resolvedKeys = isShown ? [...paths.summary()] : [];
+    // A prefix is shown first, because the command may ask about it or run for long.
+    const isInResult = run.stdout.show !== undefined && paths.hasOnlyKeys;
+    if (!isInResult) await writeLines(run.stderr, resolvedKeys.splice(0));
+    await declaration.action(Object.assign(withOptions(run, options), { resolvedKeys }), ...values);
+    await writeLines(run.stderr, resolvedKeys);
   };
   return { ...parsed, declaration: { ...declaration, action } };
 }
@@ -101,19 +105,17 @@ function targetsAllKeys(
 }
 
 /** Resolves the keys of operations being queued in a transaction. */
-export async function resolveKeys(
+export function resolveKeys(
   context: CommandContext,
   operations: readonly KeyOperation[],
-): Promise<readonly KeyOperation[]> {
-  if (context.folder === undefined) return operations;
+): { readonly resolved: readonly KeyOperation[]; readonly summary: readonly string[] } {
+  if (context.folder === undefined) return { resolved: operations, summary: [] };
   const paths = new PathResolver(context);
   const resolved = operations.map((one) => ({
     ...one,
     key: checkKey(paths.resolveOne('key', one.key)),
   }));
-  if (operations.some(({ type }) => type !== 'get'))
-    await writeLines(context.stderr, paths.summary());
-  return resolved;
+  return { resolved, summary: paths.summary() };
 }
 
 /** Resolves one command's paths and records the results for display. */
@@ -154,6 +156,10 @@ class PathResolver {
     checkFolderIsKnown(this.#place);
     if (this.folder !== '') this.#resolved.push(`prefix ${jsonText(this.folder)}`);
     return this.folder;
+  }
+
+  get hasOnlyKeys(): boolean {
+    return this.#resolved.every((one) => one.startsWith('key '));
   }
 
   /** Describes the resolved paths for display, e.g. `key "config/a"`. Empty if the user typed full keys at the root. */

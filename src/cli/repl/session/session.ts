@@ -59,7 +59,7 @@ export class Session {
   readonly options: SessionOptions;
   readonly settings: Settings;
   readonly output: ShellOutput;
-  readonly transactions: Transactions;
+  readonly transactions = new Transactions();
   /** Cancels the commands on the current line. */
   signal: AbortSignal;
   /** Time spent in prompts, pagers and editors, which is excluded from command timings. */
@@ -83,7 +83,6 @@ export class Session {
     this.options = options;
     this.settings = options.settings ?? defaultSettings();
     this.output = new ShellOutput(options.context);
-    this.transactions = new Transactions(options.isInteractive);
     this.signal = options.context.signal;
     this.#clients = new ClientPool(options.home, options.trace);
     this.#environment = options.context.environment;

@@ -1,9 +1,14 @@
 import type { OperationResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
+import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import { type Line, plain } from '../../../terminal/styled-text.ts';
+import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { isFlag } from '../../framework/arguments/split-words.ts';
 import {
@@ -11,9 +16,19 @@ import {
   type ParsedCommand,
   withOptions,
 } from '../../framework/command-context.ts';
-import { formatResultLine, toResultRecord } from '../../framework/output/operation-output.ts';
-import { formatStderrMessage, printJson, write } from '../../framework/output/output.ts';
-import { printValue } from '../../framework/output/value-output.ts';
+import { AlignedRows } from '../../framework/output/interactive-output.ts';
+import {
+  formatResult,
+  formatResultLine,
+  missingKeyNote,
+  toResultRecord,
+} from '../../framework/output/operation-output.ts';
+import {
+  formatStderrMessage,
+  printJson,
+  write,
+  writeLines,
+} from '../../framework/output/output.ts';
 import type { KeyOperation } from '../../framework/traits.ts';
 import { resolveKeys } from './in-folder.ts';
 
@@ -25,14 +40,9 @@ const transactionKeywords: readonly string[] = ['multi', 'exec', 'discard'];
 
 /** Queues the operations between `multi` and `exec`, and applies them atomically at one revision. */
 export class Transactions {
-  readonly #isInteractive: boolean;
   /** The queued operations, or undefined if no transaction is open. */
   #operations: KeyOperation[] | undefined;
   #hasFailure = false;
-
-  constructor(isInteractive: boolean) {
-    this.#isInteractive = isInteractive;
-  }
 
   get isOpen(): boolean {
     return this.#operations !== undefined;
@@ -40,17 +50,12 @@ export class Transactions {
 
   /** Whether the command is an `exec` that would commit at least one write. */
   commitsChanges(words: readonly string[]): boolean {
-    return (
-      parseKeyword(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get')
-    );
+    return parseKeyword(words) === 'exec' && hasWrite(this.#operations ?? []);
   }
 
-  /**
-   * Aborts a script's transaction after a rejected command, since continuing would commit only part of it. An
-   * interactive user can retype the command instead.
-   */
+  /** Records a rejected command, after which `exec` would commit only part of what was meant. */
   noteFailure(): void {
-    this.#hasFailure = !this.#isInteractive;
+    this.#hasFailure = true;
   }
 
   /**
@@ -66,12 +71,18 @@ export class Transactions {
       this.#operations = [];
       this.#hasFailure = false;
     } else if (keyword === undefined || keyword === 'multi') await this.run(context, [parsed]);
-    else {
-      this.#operations = undefined;
-      if (keyword === 'exec' && this.#hasFailure) throw discardedError();
-      if (keyword === 'exec') await execute(context, operations);
-    }
+    else if (keyword === 'exec') await this.#commit(context, operations);
+    else this.#operations = undefined;
     return true;
+  }
+
+  /** After a rejected command, a script fails. A user may have retyped the command, and is asked instead. */
+  async #commit(context: CommandContext, operations: readonly KeyOperation[]): Promise<void> {
+    const canAsk = this.#hasFailure && context.folder?.isTyped && context.stdin.isTTY;
+    if (canAsk && hasWrite(operations)) await confirmCommit(context, operations.length);
+    this.#operations = undefined;
+    if (this.#hasFailure && !canAsk) throw discardedError();
+    await execute(context, operations);
   }
 
   /**
@@ -79,9 +90,15 @@ export class Transactions {
    * own transaction.
    */
   async run(context: CommandContext, commands: readonly ParsedCommand[]): Promise<void> {
+    const isTyped = context.folder?.isTyped;
     const operations = [...(this.#operations ?? [])];
-    for (const parsed of commands)
-      operations.push(...(await resolveKeys(context, await operationsOf(context, parsed))));
+    const reply = ['queued'];
+    for (const parsed of commands) {
+      const { resolved, summary } = resolveKeys(context, await operationsOf(context, parsed));
+      operations.push(...resolved);
+      if (isTyped) reply.push(...summary);
+      else if (hasWrite(resolved)) await writeLines(context.stderr, summary);
+    }
     if (operations.length > sharedLimits.txnListMax) {
       const message = `a transaction can have at most ${sharedLimits.txnListMax} operations`;
       throw new MokvError('USAGE', message, {
@@ -90,8 +107,19 @@ export class Transactions {
     }
     if (!this.isOpen) return execute(context, operations);
     this.#operations = operations;
-    if (this.#isInteractive) await write(context.stderr, 'queued\n');
+    if (isTyped) await writeLines(context.stderr, [reply.join('  ')]);
   }
+}
+
+function hasWrite(operations: readonly KeyOperation[]): boolean {
+  return operations.some(({ type }) => type !== 'get');
+}
+
+async function confirmCommit(context: CommandContext, operationCount: number): Promise<void> {
+  const question = `A command was rejected. Commit ${count(operationCount, 'queued operation')} anyway?`;
+  const declined = await orFailure(confirm(withOptions(context, {}), question));
+  if (declined)
+    throw wrapError(declined, { hint: "retype the command and run 'exec', or run 'discard'" });
 }
 
 function parseKeyword(words: readonly string[]): string | undefined {
@@ -139,10 +167,28 @@ async function execute(context: CommandContext, success: readonly KeyOperation[]
   if (success.length === 0) return;
   const run = withOptions(context, { timeout: limits.timeoutMs });
   const { results } = await withClient(run, (client, call) => client.txn({ success }, call));
+  const { show, columns = 80 } = context.stdout;
+  const isShown = show !== undefined && context.environment.output === undefined;
+  const rows = isShown ? new AlignedRows({ show, columns }, context.signal) : undefined;
   for (const [index, result] of results.entries()) {
     const operation = success[index];
-    if (operation !== undefined) await print(context, operation, result);
+    if (operation === undefined) continue;
+    if (rows === undefined) await print(context, operation, result);
+    else await rows.add(labelOf(operation), resultCell(operation, result));
   }
+  await rows?.flush();
+}
+
+function labelOf({ type, key }: KeyOperation): Line {
+  const command = type === 'increment' ? 'incr' : type === 'touch' ? 'ttl' : type;
+  return [...plain(command, 'dim'), ...plain(key, 'name')];
+}
+
+/** A string is shown as a note, and bytes as a value. */
+function resultCell(operation: KeyOperation, result: OperationResult): string | Uint8Array {
+  if (result.type === 'get') return result.value;
+  if (result.type === 'failure') return escapeLine(result.error.message);
+  return missingKeyNote(operation, result) ?? Buffer.from(formatResult(result));
 }
 
 async function print(
@@ -155,13 +201,8 @@ async function print(
     return printJson(context, [toRecord(operation, result)]);
   }
   if (result.type === 'failure') return write(stderr, formatStderrMessage(result.error.message));
-  if (result.type === 'get') {
-    const isShown = stdout.show !== undefined && environment.output === undefined;
-    return isShown
-      ? printValue(result.value, {}, stdout)
-      : write(stdout, formatResultLine(result, stdout));
-  }
-  await write(stdout, operation.type === 'increment' ? formatResultLine(result, stdout) : 'OK\n');
+  const hasValue = result.type === 'get' || operation.type === 'increment';
+  await write(stdout, hasValue ? formatResultLine(result, stdout) : 'OK\n');
   if (result.type === 'delete' && !result.deleted) {
     await write(stderr, formatStderrMessage(`key ${quoted(operation.key)} did not exist`));
   }
