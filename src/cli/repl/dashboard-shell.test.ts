@@ -77,6 +77,16 @@ describe('a REPL line', () => {
     expect(server.store.items.get('bare')?.value).toBe('{"a":1}');
   });
 
+  it('runs none of several lines if one is not a command', async () => {
+    const { exit, lines } = await run('set yaml db:\n  host: x', true);
+    expect([exit, lines[0]]).toEqual([
+      2,
+      'mokv: unknown command "host:", so none of the lines ran',
+    ]);
+    expect(server.store.items.has('yaml')).toBe(false);
+    expect((await run('SET yaml 1\nmokv get yaml\n2 cat yaml\n.help', true)).exit).toBe(0);
+  });
+
   it('has one aligned row for each key', async () => {
     server.store.put('r/a', `one\n\x1b${'x'.repeat(99)}`);
     server.store.put('r/値値', Buffer.of(0xff));
@@ -146,6 +156,7 @@ describe('a REPL line', () => {
 
   it('reports that a write in a transaction has not been sent yet', async () => {
     expect((await run('multi; set e 1', true)).lines).toEqual([
+      'queued',
       expect.stringContaining('transaction pending'),
     ]);
     expect(server.store.items.has('e')).toBe(false);

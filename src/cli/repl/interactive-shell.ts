@@ -57,6 +57,7 @@ export class InteractiveShell {
       // The session's signal belongs to the last command, and may already be aborted.
       complete: (line) => completeLine({ ...session.context, signal }, line),
       advise: (line) => this.#advise(line),
+      suggest: (line) => (this.#showsHints ? history.suggest(line) : ''),
       onLine: (text) => this.#onLine(text),
       onInterrupt: (wasReading) => this.#interrupt(wasReading),
       onEnd: () => this.#exit(),
@@ -182,11 +183,18 @@ export class InteractiveShell {
   }
 
   async #advise(line: string): Promise<LineAdvice> {
-    const { context, settings } = this.#options.session;
-    // A screen reader would repeat each word that changes its color, and the hint after each key.
-    if (context.environment.screenReader === 'true') return { marks: [], hint: '' };
-    const advice = await adviseLine(context, line);
-    return settings.hints === 'on' ? advice : { ...advice, hint: '' };
+    if (this.#hasScreenReader) return { marks: [], hint: '' };
+    const advice = await adviseLine(this.#options.session.context, line);
+    return this.#showsHints ? advice : { ...advice, hint: '' };
+  }
+
+  /** A screen reader would repeat each word that changes its color, and the hint after each key. */
+  get #hasScreenReader(): boolean {
+    return this.#options.session.options.context.environment.screenReader === 'true';
+  }
+
+  get #showsHints(): boolean {
+    return this.#options.session.settings.hints === 'on' && !this.#hasScreenReader;
   }
 
   #onStatusChange(now: ConnectionStatus, before: ConnectionStatus): void {

@@ -76,6 +76,33 @@ it.each(["'", '"'])('pastes any text inside %s as that text', (quote) => {
 });
 
 it.each([
+  'db:\n  host: x\n  pool: 3\n',
+  '# settings\nstatus\n',
+  'text: |\n  get a',
+  "it's: a\nb: c",
+  '{\n  "a": 1\n}',
+  '\nstatus',
+])('pastes the document %j as one argument', (value) => {
+  const { text } = pasteCommand(parse('get a; set k | --ttl 5m'), value.replaceAll('\n', '\r'));
+  expect(wordsOf(splitTyped(text).commands)).toEqual([
+    ['get', 'a'],
+    ['set', 'k', value, '--ttl', '5m'],
+  ]);
+});
+
+it.each([
+  ['', 'set a 1\nset b 2'],
+  ['get a; ', 'set a 1\nset b 2'],
+  ['mokv ', 'set a 1\nmokv set b 2'],
+  ['set a 1', '\nset b 2'],
+  ['set k ', "'one\ntwo'"],
+  ['set k ', 'v \\\n --ttl 5m'],
+  ['set k ', 'v; get k'],
+])('after %j, pastes %j as typed', (before, pasted) => {
+  expect(pasteCommand(newEditor(before), `${pasted}\n`).text).toBe(before + pasted);
+});
+
+it.each([
   ["get 'a|'", "'a'"],
   ['get a|b', 'ab'],
 ])('completes the whole word in %j', (line, typed) => {

@@ -1,6 +1,6 @@
 import { isCharacter, type KeyPress } from '../input/key-press.ts';
 import { pastedLines, pastedText } from '../input/paste.ts';
-import { trySplitTyped } from '../shell-words.ts';
+import { trySplitTyped, withoutRepeat } from '../shell-words.ts';
 import type { Editor } from './editor-state.ts';
 import { recallKey, searchFor } from './history-recall.ts';
 import { menuKey, narrow } from './menu.ts';
@@ -40,14 +40,35 @@ export function insertText(editor: Editor, text: string): Editor {
   return { ...replaceTo(draftOf(editor), cursor, text), mode: undefined };
 }
 
-/** Inserts a paste into a command. Inside a quote it is data, so it is escaped, and keeps its final newlines. */
+/**
+ * Inserts a paste into a command. Inside a quote it is data, so it is escaped, and keeps its final newlines. So is a
+ * document in place of an argument, which gets its own quotes.
+ */
 export function pasteCommand(editor: Editor, text: string): Editor {
-  const { open } = trySplitTyped(editor.text.slice(0, editor.cursor));
-  if (editor.mode?.type === 'search' || open === undefined || open === '\\')
-    return insertText(editor, pastedLines(text));
-  const lines = pastedText(text);
-  const escaped = open === "'" ? lines.replaceAll("'", "'\\''") : lines.replace(/["\\]/g, '\\$&');
-  return insertText(editor, escaped);
+  const lines = pastedLines(text);
+  if (editor.mode?.type === 'search') return insertText(editor, lines);
+  const before = editor.text.slice(0, editor.cursor);
+  const { open } = trySplitTyped(before);
+  if (open === '"') return insertText(editor, pastedText(text).replace(/["\\]/g, '\\$&'));
+  const escaped = pastedText(text).replaceAll("'", "'\\''");
+  if (open === "'") return insertText(editor, escaped);
+  return insertText(editor, isDocument(before, lines) ? `'${escaped}'` : lines);
+}
+
+/** Whether the lines start where a command expects an argument, and would not stay within that command. */
+function isDocument(before: string, lines: string): boolean {
+  const { commands, pipe } = trySplitTyped(before);
+  const words = withoutRepeat((commands.at(-1) ?? []).map(({ value }) => value));
+  const isArgument = words.length > 0 && pipe === undefined && /\s$/.test(before);
+  if (!isArgument || !lines.includes('\n')) return false;
+  const after = trySplitTyped(before + lines);
+  return after.commands.length !== commands.length || (after.open ?? after.pipe) !== undefined;
+}
+
+/** Accepts the suggested rest of the input, if the key would otherwise move past its end. */
+export function acceptSuggestion(editor: Editor, key: KeyPress, rest: string): Editor | undefined {
+  const isForward = ['right', 'end'].includes(aliases.get(key) ?? key);
+  return isForward && rest !== '' ? insertText(editor, rest) : undefined;
 }
 
 /**

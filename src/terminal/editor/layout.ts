@@ -137,7 +137,8 @@ function lineCells(view: EditorView, start: number, end: number, viewport: Viewp
   if (cursor !== end) return cells;
   const free = columns - 1 - widthOf(textOf(wrapCells(cells, columns).at(-1) ?? []));
   const isHinted = end === text.length && editor.mode?.type !== 'search';
-  const hinted = isHinted ? clipCells(cellsOf(plain(hint, 'dim'), charset), free) : [];
+  const shown = isHinted ? clip(printableInput(hint, charset), free, charset) : '';
+  const hinted = cellsOf(plain(shown, 'dim'), charset);
   return [...cells, ...withCursor(hinted)];
 }
 

@@ -77,6 +77,24 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.showsAtEnd('\nended with 0');
   });
 
+  it('suggests earlier commands until hints are turned off', async () => {
+    const at = await shell();
+    await at.type('cat long/key\rcat l');
+    await at.showsAtEnd('\n1\nn1*> cat long/key');
+    await at.keys('C-u');
+    await at.type('.hints off\rcat l');
+    await at.showsAtEnd('\nn1*> cat l');
+  });
+
+  it('asks before exec commits without a rejected command', async () => {
+    const at = await shell();
+    await at.type('multi; set part 1; sett\rexec\r');
+    await at.showsAtEnd('Commit 1 queued operation anyway? [y/N] ');
+    expect(await node.run(['exists', 'part'])).toMatchObject({ code: 3 });
+    await at.type('y\r');
+    await at.shows('set  part  OK rev');
+  });
+
   it('shows and clears argument hints after the cursor', async () => {
     const at = await shell();
     await at.type('set');

@@ -3,15 +3,13 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { LineAdvice, Mark, OwnCommand } from '../../../terminal/command-shell.ts';
 import { trySplitTyped, type Word, withoutRepeat } from '../../../terminal/shell-words.ts';
 import type { Tone } from '../../../terminal/styled-text.ts';
-import { foreignCommands } from '../../advice/other-tools/translate.ts';
 import { commandIndex } from '../../framework/arguments/command-name.ts';
 import { placeholderOf } from '../../framework/arguments/flags.ts';
 import { endOfFlags, isFlag, splitWords } from '../../framework/arguments/split-words.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
 import { findSubcommand, rootCommand } from '../../framework/completion/complete-words.ts';
-import { dotCommandNames } from '../interpreter/dot-commands.ts';
+import { commandNames } from '../interpreter/command-names.ts';
 import { isPathPlaceholder } from '../session/in-folder.ts';
-import { keywords } from './complete.ts';
 import { hintFor } from './hint.ts';
 
 const limits = {
@@ -72,17 +70,6 @@ function mark({ start, end }: Word, tone: Tone): Mark {
 
 function valuesOf(words: readonly Word[]): string[] {
   return words.map(({ value }) => value);
-}
-
-/** Returns every first word that the REPL runs, translates or has advice for. */
-function commandNames(context: CommandContext, own: readonly OwnCommand[]): readonly string[] {
-  return [
-    ...context.commands.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
-    ...[...keywords, ...own].map(({ word }) => word.toLowerCase()),
-    ...[...dotCommandNames, 'exit'].map((name) => `.${name}`),
-    ...[...foreignCommands.keys()].flatMap((name) => name.split(' ', 1)),
-    ...['exit', ':set', '?'],
-  ];
 }
 
 /** The start of a name is not an error while the user may still finish it. */

@@ -16,19 +16,10 @@ import {
   commandCandidates,
   toCompletion,
 } from '../../framework/completion/completion-values.ts';
+import { keywords } from '../interpreter/command-names.ts';
 import { dotCommandMeaning, dotCommandNames } from '../interpreter/dot-commands.ts';
 import { settingChoices, settingNames } from '../session/settings.ts';
 import { filesStartingWith } from './complete-files.ts';
-
-/** The commands that the REPL runs itself and that do not start with a dot. */
-export const keywords: readonly Candidate[] = [
-  { word: 'multi', description: 'Start queuing commands for a transaction' },
-  { word: 'exec', description: 'Run the queued commands atomically' },
-  { word: 'discard', description: 'Cancel the queued commands' },
-  { word: 'help', description: 'Show help for a command or topic' },
-  { word: 'clear', description: 'Clear the screen' },
-  { word: 'quit', description: 'Exit' },
-];
 
 /** Completes the last word of a line, like the shell completion scripts. */
 export async function completeLine(

@@ -23,6 +23,22 @@ it('persists across sessions, newest entry first', async () => {
   expect((await History.open(path)).entries).toEqual(['get a', 'get b', 'get a']);
 });
 
+it('suggests the newest match that is neither secret nor multiline', async () => {
+  const history = await History.open(undefined);
+  const hidden = [
+    `get mokv_0123abcd_${'x'.repeat(32)}`,
+    'get a --token t',
+    'get a\nget b',
+    'get \x1b',
+    ' get c',
+  ];
+  for (const line of ['get old', 'get new', ...hidden]) await history.add(line);
+  const suggestions = ['get ', 'get o', 'get new', 'get a', ' ', ''].map((text) =>
+    history.suggest(text),
+  );
+  expect(suggestions).toEqual(['new', 'ld', '', '', '', '']);
+});
+
 it('restricts the file to its owner, even if it was readable by others', async () => {
   await (await History.open(path)).add('get a');
   expect((await stat(path)).mode & 0o777).toBe(0o600);

@@ -42,6 +42,13 @@ export class History {
     return this.#entries;
   }
 
+  /** Returns the rest of the newest entry that starts with `text`, except for secrets and multiline entries. */
+  suggest(text: string): string {
+    const isMatch = (entry: string): boolean =>
+      entry.startsWith(text) && !/\p{Cc}/u.test(entry) && mayBeSaved(entry);
+    return text === '' ? '' : (this.#entries.find(isMatch)?.slice(text.length) ?? '');
+  }
+
   /** Adds an entry. The file has one entry per line, so a multiline entry is joined there. */
   async add(text: string): Promise<void> {
     const entry = toSingleLine(text);

@@ -38,6 +38,7 @@ function open({ complete = async () => completion, hasColor = true, columns = 30
     screen: screenOf(terminal, hasColor),
     history: { entries: ['get old'] },
     complete,
+    suggest: (line) => (line === 'li' ? 'st config/' : ''),
     advise: async (line) => ({
       marks: [{ start: 0, end: 3, tone: 'bad' }],
       hint: line === 'get' ? ' <key>' : '',
@@ -117,6 +118,23 @@ it.each([
   const { terminal, events } = open();
   terminal.press(`a bb${key}X\r`);
   await expect.poll(() => events).toEqual([line]);
+});
+
+it.each(['\x1b[C', '\x1b[F', '\x06', '\x05'])('accepts a dim suggestion with %j', async (key) => {
+  const { terminal, events } = open({ hasColor: false });
+  terminal.press('li');
+  await expect.poll(() => terminal.styledText()).toBe('> ⟦b:li⟧⟦d:st config/⟧');
+  terminal.press(`${key}\r`);
+  await expect.poll(() => events).toEqual(['list config/']);
+});
+
+it('clips a suggestion to its row, and neither runs it nor accepts it from within the line', async () => {
+  const { terminal, events, shows } = open({ columns: 10 });
+  terminal.press('li');
+  await shows('> list c…');
+  terminal.press('\x1b[D\x1b[F\r');
+  await expect.poll(() => events).toEqual(['li']);
+  await shows('> li');
 });
 
 it('offers no history or completion in an answer, and accepts an open quote', async () => {

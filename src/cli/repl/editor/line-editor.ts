@@ -1,7 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
 import { within } from '../../../shared/async/within.ts';
 import type { LineAdvice, LineCompletion } from '../../../terminal/command-shell.ts';
-import { applyKey, continueCommand, pasteCommand } from '../../../terminal/editor/apply-key.ts';
+import {
+  acceptSuggestion,
+  applyKey,
+  continueCommand,
+  pasteCommand,
+} from '../../../terminal/editor/apply-key.ts';
 import { type Editor, newEditor } from '../../../terminal/editor/editor-state.ts';
 import { startRecall, startsRecall } from '../../../terminal/editor/history-recall.ts';
 import { cellsOf, layoutEditor, type Row, wrapCells } from '../../../terminal/editor/layout.ts';
@@ -28,6 +33,8 @@ interface LineEditorOptions {
   readonly history: { readonly entries: readonly string[] };
   complete(line: string): Promise<LineCompletion>;
   advise(line: string): Promise<LineAdvice>;
+  /** Returns the likely rest of the line, or an empty string. */
+  suggest(line: string): string;
   /** Called for Enter, and with undefined for Ctrl-D on an empty line. Reading stops until the next prompt. */
   onLine(text: string | undefined): void;
   /** Called for Ctrl-C, after the input and the keys that were typed ahead have been discarded. */
@@ -149,7 +156,7 @@ export class LineEditor {
     if (pressed === 'escape') this.#beforeEscape = editor;
     const isEmpty = editor.text === '' && editor.mode === undefined;
     const isEnd = key === 'ctrl-d' && isEmpty;
-    const edited = isEnd ? undefined : (applyKey(editor, key) ?? this.#editCommand(key));
+    const edited = isEnd ? undefined : this.#apply(key);
     this.#altUntilMs = key === 'escape' && !edited ? performance.now() + limits.altMs : 0;
     if (edited !== undefined) this.#edit(edited);
     else if (isEnd) this.#submit(undefined);
@@ -164,8 +171,16 @@ export class LineEditor {
     this.#edit(this.#beforeEscape ?? this.#editor);
   }
 
-  #editCommand(key: KeyPress): Editor | undefined {
-    if (this.#reading?.isQuestion) return undefined;
+  #suggestion(): string {
+    const { text, cursor, mode } = this.#editor;
+    const isAtEnd = cursor === text.length && mode === undefined;
+    return isAtEnd && !this.#reading?.isQuestion ? this.#options.suggest(text) : '';
+  }
+
+  #apply(key: KeyPress): Editor | undefined {
+    const edited =
+      acceptSuggestion(this.#editor, key, this.#suggestion()) ?? applyKey(this.#editor, key);
+    if (edited !== undefined || this.#reading?.isQuestion) return edited;
     if (startsRecall(key)) return startRecall(this.#editor, key, this.#options.history.entries);
     return continueCommand(this.#editor, key);
   }
@@ -239,7 +254,8 @@ export class LineEditor {
 
   #draw(): void {
     if (this.#reading === undefined || !this.#isOn) return;
-    this.#options.screen.draw(this.#layout(this.#editor, this.#advice));
+    const hint = this.#suggestion() || this.#advice.hint;
+    this.#options.screen.draw(this.#layout(this.#editor, { ...this.#advice, hint }));
   }
 
   #layout(editor: Editor, advice: LineAdvice): readonly Row[] {

@@ -117,7 +117,7 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
   await write(
     shell.session.context.stdout,
     `${twoColumns(rows, '  ')}
-  Tab              complete; Tab or arrows select in the menu, Esc closes it
+  Tab, Right       complete (Esc closes the menu); accept the dim suggestion
   Up, Ctrl-R       browse history; lines starting with a space are not saved
   Ctrl-A, Ctrl-E   go to the line's start or end; Ctrl-W deletes, Ctrl-_ undoes
   Alt-Enter        add a line; Enter does so inside an open quote

@@ -1,14 +1,17 @@
 import { createReadStream } from 'node:fs';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatRtt, formatShortDuration } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import {
   hasBareJson,
   hasShellCharacter,
   maskedWordsOf,
   splitTyped,
+  withoutRepeat,
   wordsOf,
 } from '../../../terminal/shell-words.ts';
 import { run } from '../../dispatch.ts';
+import { commandIndex } from '../../framework/arguments/command-name.ts';
 import { findCommand } from '../../framework/command-context.ts';
 import { exitCodeOfSignal } from '../../framework/exit-codes.ts';
 import { write } from '../../framework/output/output.ts';
@@ -16,6 +19,7 @@ import { reportError } from '../../framework/report-error.ts';
 import { BufferedOutput } from '../output/command-output.ts';
 import { type Pipe, pipeAtTerminal, runPipe } from '../output/pipe.ts';
 import type { Session } from '../session/session.ts';
+import { commandNames } from './command-names.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
 import { runCommand } from './run-command.ts';
 import { runScript, type ScriptText } from './run-script.ts';
@@ -46,6 +50,7 @@ export async function runInteractiveLine(
     );
   }
   try {
+    if (text.includes('\n')) checkCommandNames(session, words);
     await checkShellSyntax(session.context, maskedWordsOf(commands), 'typed');
   } catch (error) {
     return fail(session, error);
@@ -62,6 +67,18 @@ export async function runInteractiveLine(
     const exit = await runInSequence(session, words.slice(0, -1), signal);
     return exit !== 0 || session.isExiting ? exit : runPiped(session, words.slice(-1), pipe);
   });
+}
+
+/** The later lines may be the rest of a value, of which the first command would store only the start. */
+function checkCommandNames(session: Session, commands: Commands): void {
+  const known = commandNames(session);
+  for (const words of commands.slice(1).map(withoutRepeat)) {
+    const name = words[commandIndex(words)];
+    if (name === undefined || known.includes(name.toLowerCase())) continue;
+    throw new MokvError('USAGE', `unknown command ${quoted(name)}, so none of the lines ran`, {
+      hint: 'to store several lines as one value, put them in single quotes',
+    });
+  }
 }
 
 function runPiped(session: Session, commands: Commands, script: string): Promise<number> {

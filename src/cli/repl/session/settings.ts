@@ -21,7 +21,7 @@ export const settingDescriptions: Readonly<Record<SettingName, string>> = {
   consistency: "stale: read the node's local state",
   timing: 'show the duration of every command',
   'complete keys': 'complete keys (queries the cluster)',
-  hints: 'show argument hints as you type',
+  hints: 'show hints and suggestions as you type',
   pager: 'show long output in $PAGER or less',
   readonly: 'reject commands that make changes',
 };
