@@ -243,7 +243,7 @@ export function checkMagic(head: Buffer, name: string): void {
     wrappers.find(([start]) => head.toString('latin1', 0, start.length) === start) ?? [];
   if (how !== undefined) {
     throw new MokvError('INVALID_ARGUMENT', `${name} is ${how}`, {
-      hint: `pass <(${command} FILE) instead, or pipe that command to -`,
+      hint: `in your shell, pass <(${command} FILE) instead, or pipe that command to -`,
     });
   }
   rejectEtcdDatabase(head, { name, code: 'INVALID_ARGUMENT' });

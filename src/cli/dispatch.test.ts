@@ -99,7 +99,7 @@ describe('set', () => {
       stdout: '',
       stderr:
         'mokv: no value given, and stdin is a terminal\n' +
-        'hint: use one of: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file\n',
+        "hint: use 'mokv set KEY VALUE' or 'mokv set KEY @FILE'\n",
     });
     expect(server.calls).toEqual([]);
   });

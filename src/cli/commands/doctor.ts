@@ -42,7 +42,7 @@ async function diagnose(run: Run): Promise<void> {
     isDevOutage && one.code === 'no-leader' ? { ...one, fix: devQuorumHint } : one,
   );
   await printResult(run, {
-    lines: [...head, ...shown.flatMap(formatFinding)],
+    lines: [...head, ...shown.flatMap((one) => formatFinding(run, one))],
     record: { healthy, findings: findings.map(findingRecord) },
   });
   if (healthy) return;
@@ -81,6 +81,8 @@ async function inspect(
   };
 }
 
-function formatFinding({ severity, what, evidence, fix }: Finding): string[] {
-  return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${fix}`];
+function formatFinding(run: Run, { severity, what, evidence, fix }: Finding): string[] {
+  // The REPL has no `&&`, but stops at the first error.
+  const steps = run.folder?.isTyped ? fix.replaceAll(' && ', '; ') : fix;
+  return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${steps}`];
 }

@@ -50,6 +50,6 @@ it('completes the flags of the default subcommand', async () => {
 it.each(['join', 'serve --join'])('does not echo a split token after "%s"', async (command) => {
   const piece = 'secret'.repeat(10);
   const { stderr } = await run(`${command} mokv-join-1.${piece} ${piece}`);
-  expect(stderr).toContain("'mokv serve --join TOKEN', with the token in quotes");
+  expect(stderr).toContain("'mokv serve --join TOKEN' from your shell, with the token in quotes");
   expect(stderr).not.toContain(piece);
 });

@@ -72,6 +72,6 @@ export function errorReport(
 export function asMokvError(error: unknown): MokvError {
   if (error instanceof MokvError) return error;
   return new MokvError('INTERNAL', `internal error: ${messageOf(error)}`, {
-    hint: 'this is a bug in mokv; rerun with MOKV_DEBUG=1 for a stack trace',
+    hint: 'this is a bug in mokv; start mokv with MOKV_DEBUG=1 for a stack trace',
   });
 }

@@ -136,7 +136,7 @@ function parseVariable(text: string): [name: string, value: string] {
   const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
   if (name !== undefined) return [name, value];
   throw new MokvError('USAGE', 'invalid --var: expected NAME=value', {
-    hint: 'to pass an environment variable: --var HOME="$HOME"',
+    hint: 'to pass an environment variable from your shell: --var HOME="$HOME"',
   });
 }
 

@@ -6,7 +6,8 @@ SET k v EX 10 NX; SETEX k 10 v; SETNX k v; GETSET k v; EXPIRE k 10; PERSIST k
 RENAMENX a b; UNLINK a b; FLUSHALL; PING; INFO; MONITOR
 get a --prefix --keys-only; del a --prefix; watch a --rev 7; endpoint health
 endpoint status; kv get -recurse a/; kv put k v; kv delete -recurse a/; members
-user get u; user grant-role u r; kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
+user get u; user grant-role u r; kubectl get nodes; describe k; config get-contexts
+cat k; undo k; whoami`.split(/; |\n/);
 
 function toTranslationRow(line: string): readonly [typed: string, meant: string] {
   const words = line.split(' ');

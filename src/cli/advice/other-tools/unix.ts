@@ -1,10 +1,18 @@
-import { command, type ForeignCommands, unsupported, withCaveat } from './foreign-command.ts';
+import {
+  command,
+  type ForeignCommands,
+  renamed,
+  unsupported,
+  withCaveat,
+} from './foreign-command.ts';
 
 const backupCaveat = 'a backup is a snapshot file';
 
 /** Unix commands, and other common verbs, that users are likely to try. */
 export const unixCommands: ForeignCommands = {
-  cat: withCaveat('get', '<key...>', 'get prints the value of a key'),
+  cat: renamed('get', '<key...>'),
+  undo: renamed('revert', '[key]'),
+  whoami: renamed('acl whoami'),
   rm: {
     flags: ['-rf', '-fr', '-Rf', '-fR', '-R', '-f'],
     translate: (operands, flags) => {
@@ -42,7 +50,7 @@ export const unixCommands: ForeignCommands = {
   ...unsupported(
     'unlock',
     'a lock is released when its program exits',
-    "run the whole job under the lock: 'mokv lock NAME -- PROGRAM'",
+    "from your shell, run the whole job under the lock: 'mokv lock NAME -- PROGRAM'",
   ),
   ...unsupported(
     'mkdir',

@@ -18,6 +18,7 @@ import {
   findForeign,
   foreignCommands,
   formatCommandLine,
+  formatReplLine,
   overviewHint,
   suggestionError,
   translate,
@@ -40,7 +41,7 @@ function withInvitationAdvice({ message, hint }: MokvError): MokvError {
   const isMisplaced = /^(unknown command|too many arguments)/.test(message);
   return new MokvError('USAGE', message.replace(/[\w.-]{32,}/g, '…'), {
     hint: isMisplaced
-      ? "to join, run 'mokv serve --join TOKEN', with the token in quotes if it contains spaces or line breaks"
+      ? "to join, run 'mokv serve --join TOKEN' from your shell, with the token in quotes if it contains spaces or line breaks"
       : hint,
   });
 }
@@ -61,7 +62,7 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   const translation = translateLine(tool, line);
   if (translation !== undefined) {
     return suggestionError(
-      `mokv ${formatCommandLine(translation.words)}`,
+      formatSuggestion(context, translation),
       translation.caveat ?? reason ?? message,
     );
   }
@@ -72,6 +73,13 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
   return suggestionError(`mokv ${formatCommandLine(line)}`, reason ?? why);
+}
+
+/** Only the REPL has a client pool. It cannot run the `repl -c` that wraps a transaction. */
+function formatSuggestion({ clients }: CommandContext, translation: Translation): string {
+  return clients && translation.operations
+    ? formatReplLine(translation)
+    : `mokv ${formatCommandLine(translation.words)}`;
 }
 
 function overviewError(

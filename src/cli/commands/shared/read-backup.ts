@@ -22,7 +22,7 @@ export async function readBackup(
   if (file === '' || (file === '-' && run.stdin.isTTY)) {
     const why = file === '' ? 'the file name is empty' : 'stdin is a terminal';
     throw new MokvError('USAGE', `no backup given: ${why}`, {
-      hint: 'pass a file to --from-backup, or pass - and pipe one to stdin',
+      hint: 'pass a file to --from-backup, or pass - and pipe one to stdin from your shell',
     });
   }
   const items: Item[] = [];

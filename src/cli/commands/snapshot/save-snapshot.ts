@@ -63,7 +63,7 @@ export async function saveParts(
 async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void> {
   if (run.stdout.isTTY) {
     throw new MokvError('USAGE', 'cannot write a snapshot to a terminal', {
-      hint: "specify a file, or redirect stdout: 'mokv snapshot save - > backup.snap'",
+      hint: "specify a file, or redirect stdout in your shell: 'mokv snapshot save - > backup.snap'",
     });
   }
   await saveToStream(run, source, (piece) => write(run.stdout, piece));

@@ -39,7 +39,7 @@ export function noClusterHint(
     (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
   );
   // Suggest the dev cluster, but never fall back to it automatically: it is temporary, so writes to it would be lost.
-  return `${fix ?? error.hint}; to use the running 'mokv dev' instead: export ${variables.join(' ')}`;
+  return `${fix ?? error.hint}; to use the running 'mokv dev' instead, run in your shell: export ${variables.join(' ')}`;
 }
 
 /** Whether one of the configured endpoints (as opposed to another member) refused the connection. */
@@ -69,7 +69,7 @@ function connectionHint(
     const names = (['endpoints', 'cacert', 'cert', 'key', 'access'] as const)
       .filter((key) => environment[key] !== undefined)
       .map((key) => variableNames[key]);
-    return `${check} in ${name}, or if that cluster no longer exists: unset ${names.join(' ')}`;
+    return `${check} in ${name}, or if that cluster no longer exists, run in your shell: unset ${names.join(' ')}`;
   }
   if (what === 'path') return serviceCredentialsHint();
   const isService = defaultCertDir(environment) === systemCertDir;

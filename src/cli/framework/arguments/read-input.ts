@@ -155,7 +155,7 @@ async function rawValue(
 async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
   if (stdin.isTTY) {
     throw new MokvError('USAGE', 'no value given, and stdin is a terminal', {
-      hint: 'use one of: mokv set KEY VALUE, mokv set KEY @file, or mokv set KEY < file',
+      hint: "use 'mokv set KEY VALUE' or 'mokv set KEY @FILE'",
     });
   }
   return collect(stdin, signal);
@@ -226,7 +226,7 @@ export async function withSpooledInput<Result>(
 ): Promise<Result> {
   if (file === '-' && context.stdin.isTTY) {
     throw new MokvError('USAGE', 'no input given, and stdin is a terminal', {
-      hint: 'specify a file, or pipe one to stdin',
+      hint: 'specify a file, or pipe one to stdin from your shell',
     });
   }
   const directory = await createTemporaryDirectory('mokv-stdin-');
