@@ -77,7 +77,7 @@ export function changeColumns(
     nameColumn('USER', 6, ({ author }) => author?.user || '-'),
     textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
     nameColumn('KEY', 0, ({ key }) => key, { shorten: 'middle' }),
-    textColumn('VALUE', 4, ({ after }) => textOf(after), { flexible: { min: 10 } }),
+    textColumn('VALUE', 4, ({ after }) => textOf(after), { flexible: { min: 8 } }),
     textColumn('OLD', 3, ({ before }) => textOf(before), {
       flexible: { min: 22 },
       tone: () => 'dim',

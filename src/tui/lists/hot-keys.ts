@@ -109,7 +109,7 @@ export function targetText({ kind, start, end }: KeyTarget): string {
 
 export const hotKeyColumns: readonly Column<HotKey>[] = [
   textColumn('LOAD', 0, loadText, { align: 'right' }),
-  textColumn('OP', 0, ({ operation }) => operation),
+  textColumn('OP', 1, ({ operation }) => operation),
   nameColumn('KEYS', 0, targetText, {
     flexible: { min: 8 },
     shorten: 'middle',

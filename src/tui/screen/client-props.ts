@@ -2,6 +2,7 @@ import { count } from '../../shared/text/quantity.ts';
 import {
   allClients,
   type ClientRow,
+  type CostlyRow,
   clientId,
   clientText,
   costlyColumns,
@@ -41,17 +42,19 @@ export function clientPaneProps(
         (connections > 1 && area.width > busiest.length + 6 ? busiest : busiestAddress),
     };
   }
-  const rows = (state.clients.latest?.value.costly ?? []).filter(
-    ({ name }) => client?.id === allClients || client?.id === clientId(name),
-  );
+  const list = plainList(state, costlyRows(state), costlyColumns(state.nowMs));
   return {
-    ...sidePaneProps(state, plainList(state, rows, costlyColumns(state.nowMs)), {
-      ...pane,
-      empty: client ? 'no recent request took 100ms or 128K' : '',
-    }),
+    ...sidePaneProps(state, list, { ...pane, empty: '' }),
     title: 'Slow or large',
     remarks: whose,
   };
+}
+
+/** Returns the slow or large requests of the selected client. */
+export function costlyRows(state: DashboardState): readonly CostlyRow[] {
+  const id = selectedIdOf(state, 'clients');
+  const rows = state.clients.latest?.value.costly ?? [];
+  return rows.filter(({ name }) => id === allClients || id === clientId(name));
 }
 
 function selectedClient(state: DashboardState): ClientRow | undefined {

@@ -8,7 +8,7 @@ import { clampScroll } from './layout.ts';
 const limits = {
   widthMax: 110,
   /** Enough for three buttons and their hint. */
-  widthMin: 74,
+  widthMin: 72,
   titleLines: 2,
   /** The rows that the header, the footer, the border, the buttons and the gaps need. */
   fixedRows: 8,
@@ -36,9 +36,10 @@ export function confirmationText(state: DashboardState, dialog: Confirmation): C
   const { change, preview = [plain('checking the impact', 'dim')] } = shownOffer(dialog);
   const area = { width: dialogWidth(state), charset };
   const title = printable(`${change.title}?`, charset);
+  const target = printable(targetLine(place, state.newest.clusterId), charset);
   const heading = [
     plain(shortenMiddle(title, limits.titleLines * (area.width - 2), charset), 'strong'),
-    plain(targetLine(place, state.newest.clusterId), 'dim'),
+    plain(shortenMiddle(target, area.width, charset), 'dim'),
   ].flatMap((line) => wrapSpans(line, area));
   const taken = limits.fixedRows + heading.length + (isProduction ? limits.nameRows : 0);
   const room = Math.max(state.ui.size.rows - taken, 2);

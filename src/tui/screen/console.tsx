@@ -63,12 +63,16 @@ function outputLine(
   const at = Math.max(lastCommand(rows), 0);
   const output = activity === 'idle' ? rows.slice(at + 1, at + 20) : rows.slice(at + 1).slice(-1);
   const isFailure = output.some(({ line }) => line[0]?.tone === 'bad');
-  const text = output.map(({ line }) => textOf(line).trim()).join(' ');
+  const text = output
+    .map(({ line }) => textOf(line))
+    .join(' ')
+    .replace(/\s+/g, ' ')
+    .trim();
   const command = textOf(rows[at]?.line ?? []).replace(/\s+/g, ' ');
   // A long command must not hide its result.
   return [
     ...plain(`${text === '' ? command : clip(command, commandCells, charset)}  `, 'dim'),
-    ...plain(text, isFailure ? 'bad' : 'normal'),
+    ...plain(text, isFailure ? 'bad' : 'dim'),
   ];
 }
 

@@ -75,7 +75,7 @@ function ConfirmDialog({
   const advice =
     choice === 'required'
       ? plain('Not saved yet: press Right, then Enter', 'bad')
-      : plain(`${choice === 'confirm' ? '' : 'Right, then '}Enter confirms`, 'dim');
+      : plain(choice === 'confirm' ? 'Enter confirms' : 'Right, then Enter', 'dim');
   return (
     <>
       <Rows lines={[...heading, ...body]} width={width} />

@@ -1,5 +1,5 @@
 import type { DashboardState, ListView } from '../state/state.ts';
-import type { ClientPane } from './client-props.ts';
+import { type ClientPane, costlyRows } from './client-props.ts';
 import {
   type Area,
   computeBands,
@@ -43,7 +43,7 @@ export function paneBands(state: DashboardState): readonly (readonly PlacedPane[
     findings > 0 ? [{ kind: 'findings', area: band(findings) }] : [],
     strip > 0 ? stripPanes(state, band(strip)) : [],
     view > 0 ? viewPanes(state, band(view)) : [],
-    selection > 0 ? clientPanes(band(selection)) : [],
+    selection > 0 ? clientPanes(state, band(selection)) : [],
     console > 0 ? [{ kind: 'console', area: band(console) }] : [],
   ];
   let next = 1 + tabs;
@@ -110,7 +110,9 @@ function listPanes(state: DashboardState, view: ListView, area: Area): readonly 
   return [{ kind: list, area: left }, ...(right.width > 0 ? [side] : [])];
 }
 
-function clientPanes(area: Area): readonly SizedPane[] {
+/** Slow or large requests are the exception, so their pane appears only when there are any. */
+function clientPanes(state: DashboardState, area: Area): readonly SizedPane[] {
+  if (costlyRows(state).length === 0) return [{ kind: 'hotKeys', area }];
   const [left, right] = split(area);
   return [
     { kind: 'hotKeys', area: left },

@@ -13,6 +13,8 @@ export function previewLines(
 ): readonly Line[] {
   const problems = reports.flatMap((report) => {
     if (report.type === 'error') return [plain(report.message, 'bad')];
+    if (report.type === 'remainder')
+      return [plain('The same command also changed other keys.', 'warning')];
     return report.type === 'warning' ? [plain(report.message, 'warning')] : [];
   });
   const details = reports.flatMap((report) => {

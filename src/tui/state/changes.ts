@@ -111,7 +111,12 @@ export function undoChange({ key, revision }: KeyAt, last: number): Change {
   const [force, later] = last > revision ? [' --force', ' and all later changes'] : ['', ''];
   const start = `revert -y -q --undo ${revision}${force} --if-rev ${last}`;
   const what = `revision ${revision}${later} of ${key}`;
-  return { ...withDryRun(`Undo ${what}`, start, key), undoes: revision, doneText: `undid ${what}` };
+  return {
+    ...withDryRun(`Undo ${what}`, start, key),
+    button: 'Undo this key',
+    undoes: revision,
+    doneText: `undid ${what}`,
+  };
 }
 
 /** Undoes the whole command that wrote `revision`. It fails if one of the keys has changed since. */

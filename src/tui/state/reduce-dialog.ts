@@ -33,7 +33,8 @@ export const dialogReducers = {
       ? updateConfirmation(state, { offers })
       : state;
   },
-  answerChosen: (state, { choice, offered = 0 }) => updateConfirmation(state, { choice, offered }),
+  answerChosen: (state, { choice, offered = 0 }) =>
+    updateConfirmation(state, { choice, offered, scroll: 0 }),
   answerTyped: (state, { text }) => updateConfirmation(state, { typed: text }),
 } satisfies Partial<Reducers>;
 

@@ -29,8 +29,8 @@ export const sampleHistory: readonly (readonly [SampleUser, string, Record<strin
   ['deploy', 'release 2.4.0', release('staging', '2.4.0')],
   ['oncall', 'start the rollout', { 'flags/one-click-pay': json({ enabled: true, percent: 5 }) }],
   ['oncall', 'prepare for the sale', { 'config/prod/api/deploy.yaml': deployYaml('2.3.0', 6) }],
+  ['oncall', 'connections ran out', { 'config/prod/db/pool-size': '25' }],
   ['deploy', 'release 2.4.0', release('prod', '2.4.0')],
-  ['oncall', 'connections ran out', { 'config/prod/db/pool-size': '50' }],
   ['oncall', 'no errors at 5%', { 'flags/one-click-pay': json({ enabled: true, percent: 25 }) }],
 ];
 

@@ -47,10 +47,11 @@ export async function printExplanation(
       one === skipped.at(-1) ? skippedKeysHint(skipped, reversal.destination.isBackup) : undefined,
   }));
   // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
-  for (const { message, hint } of [...reversal.warnings, ...omissions, ...remainder]) {
-    run.onReport?.({ type: 'warning', message });
+  const warnings = [...reversal.warnings, ...omissions];
+  for (const { message, hint } of [...warnings, ...remainder])
     await write(run.stderr, formatStderrMessage(message, hint));
-  }
+  for (const { message } of wholePrefix === undefined ? [...warnings, ...remainder] : warnings)
+    run.onReport?.({ type: 'warning', message });
   if (wholePrefix !== undefined) run.onReport?.({ type: 'remainder', prefix: wholePrefix });
   if (plan.changes.length > 0) return;
   const hint =
