@@ -15,6 +15,12 @@ const checkout = {
   limits: { perMinute: 600 },
 };
 
+const release = Object.entries({
+  'config/checkout': JSON.stringify({ ...checkout, timeoutMs: 80, methods: ['card'] }),
+  'config/db/host': 'pgbouncer.internal',
+  'config/replicas': '2',
+}).map(([key, value]) => ({ type: 'set', key, value }) as const);
+
 await using cluster = await startRealCluster();
 const { client } = cluster;
 await client.import(
@@ -49,7 +55,15 @@ try {
   await top.press('j', /Hot keys +root@127.0.0.1 nightly-report/);
   await save('clients');
   await scanning;
-  await top.press('4', /Keys +\d+ keys/);
+  await client.txn({ success: release }, { note: 'release 2.4' });
+  await top.press(':changes 1m config/\r', /Changes +config/);
+  await top.press('\x1b', /▸.*config\/replicas/);
+  await top.press('W\r', /release 2.4/);
+  await top.press('u', /Undo all 3 keys/);
+  await top.press('\x1b[C\x1b[C', /for all 3 keys/);
+  await save('undo');
+  await top.press('\r', /undid/);
+  await top.press('W4', /Keys +\d+ keys/);
   await delay(45_000);
   await top.press('\r', /▸db\//);
   await top.press('jjj', /"retries": 3/);

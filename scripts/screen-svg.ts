@@ -99,7 +99,7 @@ function renderRun({ column, first, text }: Run, row: number): string {
     const steps = [...text].map(
       (bar) => `V${y + (cell.height * (7 - bars.indexOf(bar))) / 8}h${cell.width}`,
     );
-    return `<path d="M${x} ${y + cell.height}${steps.join('')}V${y + cell.height}z" fill="${color}" shape-rendering="crispEdges"/>`;
+    return `<path d="M${x} ${y + cell.height}${steps.join('')}V${y + cell.height}z" fill="${color}"${faint} shape-rendering="crispEdges"/>`;
   }
   const backdrop = first.isInverse()
     ? `<rect x="${x}" y="${y}" width="${width}" height="${cell.height}" fill="${color}" shape-rendering="crispEdges"/>`

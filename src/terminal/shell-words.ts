@@ -217,3 +217,8 @@ export function joinLines(text: string): string {
     .map((words) => words.map(retype).join(' '))
     .join('; ');
 }
+
+/** Rewrites a shell's `a && b` for the REPL, which has no `&&` but stops at the first error. */
+export function asReplSteps(line: string): string {
+  return line.replaceAll(' && ', '; ');
+}

@@ -11,6 +11,7 @@ import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
+import { asReplSteps } from '../../terminal/shell-words.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
@@ -82,7 +83,6 @@ async function inspect(
 }
 
 function formatFinding(run: Run, { severity, what, evidence, fix }: Finding): string[] {
-  // The REPL has no `&&`, but stops at the first error.
-  const steps = run.folder?.isTyped ? fix.replaceAll(' && ', '; ') : fix;
+  const steps = run.folder?.isTyped ? asReplSteps(fix) : fix;
   return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${steps}`];
 }

@@ -2,6 +2,7 @@ import { isProblem } from '../../client/health/assess.ts';
 import type { Finding } from '../../client/health/finding.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
+import { asReplSteps } from '../../terminal/shell-words.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, wrapLine } from '../../terminal/terminal-text.ts';
 import { refusalOf, shownAtMs, shownCluster } from '../state/selectors.ts';
@@ -46,7 +47,7 @@ export function findingLines(
     ]);
   return [...Map.groupBy(problems, ({ fix }) => fix)].flatMap(([fix, alike]) => [
     ...alike.flatMap(linesOf),
-    ...wrap(fix, 6).map((text, at) => [
+    ...wrap(asReplSteps(fix), 6).map((text, at) => [
       ...plain(at === 0 ? '  do: ' : '      ', 'strong'),
       ...plain(text),
     ]),

@@ -202,7 +202,7 @@ it('shows the fix for the worst problem at 80x24, and how long that problem has 
   );
 });
 
-it('shows a fix once, below all the problems that share it', () => {
+it('shows a fix once, below all the problems that share it, as the console accepts it', () => {
   const findings = ['n2', 'n3'].map(
     (id) =>
       ({
@@ -210,12 +210,12 @@ it('shows a fix once, below all the problems that share it', () => {
         severity: 'warning',
         what: `${id} is down`,
         evidence: '',
-        fix: 'start it',
+        fix: 'stop it && start it',
       }) as const,
   );
   const value = { ...exampleCluster, findings };
   const screen = screenText(arrive(dashboard([]), startMs + 105_000, [{ type: 'cluster', value }]));
-  expect(screen).toMatch(/n2 is down.*\n.*n3 is down.*\n.*do: start it.*\n╰/);
+  expect(screen).toMatch(/n2 is down.*\n.*n3 is down.*\n.*do: stop it; start it.*\n╰/);
 });
 
 /** Returns a dashboard that has received the reports, and saw a leader after 100 s. */
