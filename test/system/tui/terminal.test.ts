@@ -166,7 +166,7 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     await at.type('W8');
     expect(await at.shows('▸job')).toMatch(/job +held +\d+s +root +127\.0\.0\.1:\d+ +mokv lock/);
     await at.type('d');
-    await at.shows('> lease revoke');
+    await at.shows('granted:');
     await at.keys('Right', 'Enter');
     await at.shows('no locks or elections');
     expect((await holder).code).not.toBe(0);
