@@ -145,7 +145,7 @@ describe('list', () => {
     ['list --limit 2', {}, 'a\nbin\n'],
     ['ls --values --limit 1', {}, 'a\t1\n'],
     ['list bin --values --base64', {}, 'bin\tABv/\n'],
-    ['list bin --values', { isTerminal: true }, 'bin\t\\x00\\x1b\\xff\n'],
+    ['list bin --values -o plain', { isTerminal: true }, 'bin\t\\x00\\x1b\\xff\n'],
     ['list b -j', {}, '{"key":"bin"}\n'],
     ['list b -j --consistency stale', {}, '{"key":"bin","age_ms":250}\n'],
     [

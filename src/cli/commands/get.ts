@@ -122,6 +122,7 @@ function printWithValues(run: Run<typeof flags>, entries: Entries): Promise<numb
   return printEntries(
     withOptions(run, { ...run.options, values: true, hasRevision: true }),
     entries,
+    [],
   );
 }
 

@@ -34,7 +34,8 @@ export const command = defineCommand({
     'mokv list tmp/ -0 | xargs -0 mokv delete --',
   ],
   exitCodes: [0, 2, 5, 6],
-  notes: `-o json streams one document per line instead of an array, so large listings use little memory.
+  notes: `A table shortens each value to one line. For whole values, use -o plain or mokv get.
+-o json streams one document per line instead of an array, so large listings use little memory.
 Use jq .key rather than jq '.[].key', or jq -s to collect the lines into an array.`,
   arguments: [prefixArgument],
   flags,

@@ -17,7 +17,7 @@ export interface ValueOutputOptions extends OutputOptions {
  * specific format.
  */
 export function screenOf(
-  { show, columns = 80 }: OutputStream,
+  { show, columns = 80 }: Pick<OutputStream, 'show' | 'columns'>,
   { output, base64, hex, color }: ValueOutputOptions,
 ): ShellScreen | undefined {
   if (show === undefined || output !== undefined || base64 || hex) return undefined;

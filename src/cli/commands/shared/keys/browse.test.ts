@@ -78,9 +78,9 @@ describe('ls and tree', () => {
   it.each([
     ['ls', 'app/       "my dir/"  top'],
     ['ls app', 'a    db/'],
-    ['cd app; ls -l', 'a    1\ndb/  2 keys'],
+    ['cd app; ls -l', 'KEY  VALUE\na    1\ndb/  2 keys'],
     ['cd app; ls db/p*', 'port'],
-    ['ls -la app', 'a    1\ndb/  2 keys'],
+    ['ls -la app', 'KEY  VALUE\na    1\ndb/  2 keys'],
     [
       'ls app/a',
       'mokv: folder "app/a/" not found\nhint: "app/a" is a key, not a folder; to read it: get app/a',

@@ -1,5 +1,6 @@
 import { keyFields, metaFields, valueFields } from '../../../../shared/keys/key-json.ts';
-import { count } from '../../../../shared/text/quantity.ts';
+import { count, formatTime } from '../../../../shared/text/quantity.ts';
+import { jsonText } from '../../../../shared/text/quoted.ts';
 import { authorLine } from '../../../../terminal/author-line.ts';
 import { escapeLine } from '../../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../../terminal/styled-text.ts';
@@ -16,20 +17,29 @@ import {
 
 export const columnFlags = [
   flag('--keys-only', 'print only keys (default)').conflicts(['values', 'meta']),
-  flag('--values', 'print keys and values, tab-separated'),
-  flag('--meta', 'print key, revision, version and expiry, tab-separated').conflicts('values'),
+  flag('--values', 'print keys and values: a table on a terminal, or tab-separated'),
+  flag(
+    '--meta',
+    'print key, revision, version and expiry; on a terminal, also the author',
+  ).conflicts('values'),
 ];
 type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> &
   RecordOptions & { readonly hasRevision?: boolean };
 
 export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
 
-/** Streams one line per entry and returns the count. Throws at the end if any key was skipped. */
+const metaHead = ['KEY', 'REV', 'VERSION', 'EXPIRES', 'USER', 'CHANGED'];
+
+/**
+ * Streams one line per entry and returns the count. Throws at the end if any key was skipped. With an empty
+ * `valuesHead`, a terminal gets whole values instead of a table.
+ */
 export async function printEntries(
   run: Run<EntryOutputOptions>,
   entries: Entries,
+  valuesHead: readonly string[] = ['KEY', 'VALUE'],
 ): Promise<number> {
-  const printer = new RecordPrinter(run);
+  const printer = new RecordPrinter(run, run.options.meta ? metaHead : valuesHead);
   try {
     for await (const entry of entries) await printer.add(toRecord(entry, run));
   } finally {
@@ -61,16 +71,18 @@ function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
     const author =
       meta.author && isHumanOutput(run) ? [escapeLine(textOf(authorLine(meta.author)))] : [];
     const after = [meta.modRevision, meta.version, expiryText(meta), ...author].join('\t');
-    return { key, rawKey, after, json, row: () => metaRow(key, meta, author) };
+    return { key, rawKey, after, json, row: () => metaRow(key, meta) };
   }
   if (!options.values) return { key, rawKey, json };
   return { key, rawKey, after: value, json, row: () => [plain(key, 'strong'), value] };
 }
 
-function metaRow(key: string, meta: ItemMeta, author: readonly string[]): readonly [Line, string] {
-  const numbers = [...plain(`rev ${meta.modRevision}`), ...plain(`version ${meta.version}`)];
+function metaRow(key: string, meta: ItemMeta): readonly [Line, string] {
+  const { modRevision, version, author } = meta;
+  const cells = [`${modRevision}`, `${version}`, expiryText(meta)].flatMap((text) => plain(text));
+  const note = author?.note ? `  ${jsonText(author.note)}` : '';
   return [
-    [...plain(key, 'strong'), ...numbers],
-    [`expires ${expiryText(meta)}`, ...author].join('  '),
+    [...plain(key, 'strong'), ...cells, ...plain(author?.user || '-', 'name')],
+    author ? formatTime(author.timeMs) + note : '-',
   ];
 }

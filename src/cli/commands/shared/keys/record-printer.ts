@@ -1,10 +1,11 @@
 import { jsonText } from '../../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../../terminal/escape-control.ts';
-import type { Line } from '../../../../terminal/styled-text.ts';
+import { type Line, plain } from '../../../../terminal/styled-text.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import type { LocalRun, OutputOptions } from '../../../framework/command-context.ts';
-import type { AlignedRows } from '../../../framework/output/interactive-output.ts';
+import type { AlignedRows, ShellScreen } from '../../../framework/output/interactive-output.ts';
 import { BufferedOutput, isJson, write, writeRaw } from '../../../framework/output/output.ts';
+import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 import {
   renderValue,
   type StoredKey,
@@ -12,6 +13,11 @@ import {
   valueLine,
 } from '../../../framework/output/value-output.ts';
 import { SkippedKeys, unsafeArgumentReason } from './skipped-keys.ts';
+
+const limits = {
+  /** Rows that are aligned together outside the REPL, so that a long listing appears while it is being read. */
+  streamedRows: 2000,
+} as const;
 
 export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
 
@@ -38,7 +44,7 @@ export interface KeyRecord extends StoredKey {
   /** Additional fields or a value, printed after the key and a tab. */
   readonly after?: string | Uint8Array | undefined;
   readonly json: () => object;
-  /** The record as aligned columns, for display in the REPL. */
+  /** The record as aligned columns, for display in a table. */
   readonly row?: (() => readonly [cells: Line, last: string | Uint8Array]) | undefined;
 }
 
@@ -49,9 +55,17 @@ export class RecordPrinter {
   count = 0;
   readonly #run: LocalRun<RecordOptions>;
   readonly #lines: BufferedOutput;
+  readonly #head: readonly string[];
+  readonly #screen: ShellScreen | undefined;
   #rows: AlignedRows | undefined;
 
-  constructor(run: LocalRun<RecordOptions>) {
+  /** Rows are aligned in the REPL. With the column names in `head`, they form a table on any terminal. */
+  constructor(run: LocalRun<RecordOptions>, head: readonly string[] = []) {
+    const { stdout, options } = run;
+    const paint = (lines: readonly Line[]) => writeStyledLines(run, lines);
+    const show = stdout.show ?? (stdout.isTTY && head.length > 0 ? paint : undefined);
+    this.#screen = screenOf({ show, columns: stdout.columns || 80 }, options);
+    this.#head = head;
     this.skipped = new SkippedKeys(run);
     this.#run = run;
     const isRaw = run.options.output === 'raw' || run.options.null;
@@ -59,15 +73,14 @@ export class RecordPrinter {
   }
 
   async add(record: KeyRecord): Promise<void> {
-    const { stdout, signal, options } = this.#run;
+    const { stdout, options } = this.#run;
     this.count += 1;
     if (isJson(options.output)) return this.#lines.add(`${jsonText(record.json())}\n`);
-    const screen = screenOf(stdout, options);
-    if (screen && record.row && !options.null) {
-      this.#rows ??= new (
-        await import('../../../framework/output/interactive-output.ts')
-      ).AlignedRows(screen, signal);
-      return this.#rows.add(...record.row());
+    if (this.#screen && record.row && !options.null) {
+      this.#rows ??= await this.#startRows(this.#screen);
+      await this.#rows.add(...record.row());
+      if (!stdout.show && this.count % limits.streamedRows === 0) await this.flush();
+      return;
     }
     if (stdout.isTTY && options.output !== 'raw')
       return this.#addLine(record, escapeLine(record.key));
@@ -79,6 +92,15 @@ export class RecordPrinter {
   /** Call this in `finally` so buffered records are still printed after a failure. */
   flush(): Promise<void> {
     return (this.#rows ?? this.#lines).flush();
+  }
+
+  async #startRows(screen: ShellScreen): Promise<AlignedRows> {
+    const { AlignedRows } = await import('../../../framework/output/interactive-output.ts');
+    const rows = new AlignedRows(screen, this.#run.signal);
+    const cells = this.#head.flatMap((name) => plain(name, 'dim'));
+    const last = cells.pop();
+    if (last) await rows.add(cells, last.text);
+    return rows;
   }
 
   #addLine({ before = '', after }: KeyRecord, key: string): Promise<void> {
