@@ -30,7 +30,7 @@ const table: readonly (readonly [
       nodes: { n1: status },
     },
     [
-      "critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|n1 may be cut off, so first run 'mokv doctor' on n2, n3; if they are stopped, start them with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
+      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|n1 may be cut off, so first run 'mokv doctor' on n2, n3; if they are stopped, start them with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
       "warning|n2, a voter, is unreachable|no response from 10.0.0.2:8400|n1 may be cut off, so first run 'mokv doctor' on n2; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n2",
       "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3",
     ],
@@ -39,7 +39,7 @@ const table: readonly (readonly [
     'no leader, with everybody there',
     { status: { ...status, role: 'candidate', leaderId: '', peers: [] } },
     [
-      'critical|there is no leader: writes are unavailable|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
+      'critical|there is no leader: reads and writes are unavailable|term 7, 3 of 3 voters in contact, 2 needed|mokv wait --leader',
     ],
   ],
   [
@@ -49,7 +49,7 @@ const table: readonly (readonly [
       pool: { ...pool, members: [member(1), member(2), member(3, { status: 'failed' })] },
     },
     [
-      'critical|there is no leader: writes are unavailable|term 7, 2 of 3 voters in contact as seen by n1, 2 needed|check the network between the nodes: this client can reach n3, but n1 cannot',
+      'critical|there is no leader: reads and writes are unavailable|term 7, 2 of 3 voters in contact as seen by n1, 2 needed|check the network between the nodes: this client can reach n3, but n1 cannot',
     ],
   ],
   [
@@ -81,7 +81,7 @@ const table: readonly (readonly [
       nodes: { n1: status, n2: node(2, { blank: true }) },
     },
     [
-      "critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
+      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
       'warning|n2, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
       "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3",
     ],
@@ -93,7 +93,7 @@ const table: readonly (readonly [
       nodes: { n1: status, n2: node(2, { blank: true }), n3: node(3, { blank: true }) },
     },
     [
-      'critical|there is no leader: writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 with the original data-dir, not an older copy; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
+      'critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2, n3|start n2, n3 with the original data-dir, not an older copy; if the data is permanently lost, stop a node that still has its data and run: mokv data recover',
       'warning|n2, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
       'warning|n3, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n3 -y && mokv member add n3 10.0.0.3:8400',
     ],

@@ -198,7 +198,7 @@ describe('the operator of a three-node gossip cluster', () => {
       healthy: false,
       worst: {
         severity: 'critical',
-        what: 'there is no leader: writes are unavailable',
+        what: 'there is no leader: reads and writes are unavailable',
         evidence: expect.stringContaining('1 of 2 voters in contact, 2 needed; unreachable: n2'),
         code: 'no-leader',
         subjects: [],

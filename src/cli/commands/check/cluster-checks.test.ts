@@ -103,7 +103,7 @@ describe('clusterChecks', () => {
       'no leader',
       { role: 'follower', leaderId: '', peers: [] },
       {},
-      'critical there is no leader: writes are unavailable',
+      'critical there is no leader: reads and writes are unavailable',
     ],
     [
       'an unresponsive voter',

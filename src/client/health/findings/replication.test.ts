@@ -44,7 +44,7 @@ it('reports a voter that is loading a snapshot and one that is not applying entr
   ]);
   const view = { status, pool: undefined, nodes, now: 0 };
   expect(assess(view).problems.map(({ what, evidence }) => `${what}|${evidence}`)).toEqual([
-    'too few voters are healthy: writes will block or fail|1 of 3 voters current, 2 needed; loading-snapshot: n2; behind: n3',
+    'too few voters are healthy: reads and writes may block or fail|1 of 3 voters current, 2 needed; loading-snapshot: n2; behind: n3',
     'n2, a voter, is loading a snapshot|5000 entries behind commit index 5000',
     'n3, a voter, is lagging|4990 entries and 4.2s behind commit index 5000',
   ]);

@@ -219,7 +219,7 @@ function* toleranceFindings(facts: HealthContext): Findings {
     code: isQuorumLost ? 'no-quorum' : 'quorum-at-risk',
     severity,
     what: isQuorumLost
-      ? 'too few voters are healthy: writes will block or fail'
+      ? 'too few voters are healthy: reads and writes may block or fail'
       : 'one more failure will cause a loss of quorum',
     evidence: votersText(facts),
     fix: `fix ${idsOf(unhealthyVoters(facts)).join(', ')} first, and do not stop another voter until this succeeds: mokv wait --nodes ${facts.quorum.voters}`,
@@ -258,7 +258,7 @@ function leaderFinding(facts: HealthContext): Finding {
   return {
     code: 'no-leader',
     severity: 'critical',
-    what: 'there is no leader: writes are unavailable',
+    what: 'there is no leader: reads and writes are unavailable',
     evidence: `term ${status.term}, ${votersText(facts, contactText(facts))}`,
     fix: noLeaderFix(facts),
     check: 'leader',
