@@ -145,7 +145,7 @@ export interface CommandEntry {
   readonly aliases?: readonly string[];
   readonly summary: string;
   /** The help section. Undefined for internal commands, which are hidden from the help. */
-  readonly group?: 'Keys' | 'Cluster' | 'Node' | 'Command line';
+  readonly group?: 'Keys' | 'Cluster' | 'Diagnosis' | 'Access' | 'Backups' | 'Command line';
   /** Selects the set of exit codes that the command uses. Defaults to 'client'. */
   readonly kind?: CommandKind;
   /** True if the command is read-only regardless of its flags, or a list of its read-only subcommands. */

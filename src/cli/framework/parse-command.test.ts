@@ -149,7 +149,7 @@ it('keeps the flags before the command when a later value is --', async () => {
 it.each([
   ['lock l java -jar x.jar', false],
   ['run --prefix a/ make -j4', false],
-  ['lock l pytest -qj', false],
+  ['run --prefix a/ pytest -qj', false],
   ['get a -json', false],
   ['get a -qj', true],
   ['get a -jar -j', true],

@@ -30,6 +30,7 @@ const spellings: Readonly<Record<string, Spellings>> = {
   lock: {
     '--no-wait': ['--timeout 0', '-timeout 0', '-n', '--nb', '--nonblock', '--try'],
     '--wait': ['-w', '-timeout'],
+    '--list': ['-l', '--ls', '--show', '--status'],
   },
 };
 

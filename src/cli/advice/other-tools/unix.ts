@@ -47,6 +47,7 @@ export const unixCommands: ForeignCommands = {
     "to see what one contains: 'mokv snapshot inspect FILE'",
   ),
   restore: withCaveat('snapshot restore', '<file>', 'this replaces every key in the cluster'),
+  locks: renamed('lock --list', '[prefix]'),
   ...unsupported(
     'unlock',
     'a lock is released when its program exits',

@@ -8,7 +8,7 @@ import {
 } from '../command-context.ts';
 import { colorLevel, loadChalk } from '../output/color.ts';
 import { type Row, twoColumns, wrappedColumns } from './layout.ts';
-import { topicNames, topics } from './topics.ts';
+import { topics } from './topics.ts';
 
 /** Usage lines for the most common commands. */
 const commonCommands = [
@@ -25,7 +25,7 @@ const commonCommands = [
   'doctor',
 ];
 
-const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
+const groups = ['Keys', 'Cluster', 'Diagnosis', 'Access', 'Backups', 'Command line'] as const;
 
 /** Renders `mokv help`. It must fit an 80x24 terminal, so that the common commands don't scroll out of view. */
 export async function globalHelp(context: CommandContext, words: Words): Promise<string> {
@@ -36,7 +36,8 @@ export async function globalHelp(context: CommandContext, words: Words): Promise
   const entries = commonCommands.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
   const first = commonCommands.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
   const others = namesByGroup(visibleCommands(context).filter((entry) => !entries.includes(entry)));
-  const more = `mokv help --all; mokv COMMAND -h (summary) or --help (complete); mokv help ${topicNames().join(', ')}`;
+  const more =
+    'mokv COMMAND -h (summary) or --help (complete); mokv help --all for every command and topic, such as mokv help exit-codes';
   const top = twoColumns(first, '  ').replace(/(?<=^ {2})\w+/gm, (name) => paint.bold.cyan(name));
   const rest = wrappedColumns([...others, ['More help', more]], stdout.columns);
   return `Usage: mokv <command> [options]    A replicated key-value store\n\n${top}\n${rest}`;

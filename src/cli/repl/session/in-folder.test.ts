@@ -94,7 +94,7 @@ describe('every command of the REPL', () => {
     }
     // The first five commands fail on their own when no key is given.
     expect(others.join(', ')).toBe(
-      'get, delete, exists, ttl, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke',
+      'get, delete, exists, ttl, revert, outcome, lease grant, lease list, lease show, lease keep-alive, lease revoke, lock',
     );
   });
 });

@@ -27,6 +27,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   'new-key': 'key',
   prefix: 'prefix',
   election: 'prefix',
+  lock: 'prefix',
   pattern: 'pattern',
   tree: 'tree',
 };

@@ -1,27 +1,30 @@
 import { InvalidArgumentError } from 'commander';
-import type { CallLimits } from '../../client/connection/call-limits.ts';
-import type { ContactListeners, Item } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
-import type { LockKey } from '../../client/locks/lock.ts';
-import { LinkedAbortController } from '../../shared/async/abort.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
-import { wrapError } from '../../shared/failures.ts';
-import { checkKey } from '../../shared/keys/check-key.ts';
-import { quoted } from '../../shared/text/quoted.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
-import { argument, flag, parseDurationOrZero } from '../framework/arguments/flags.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
+import type { ContactListeners, Item } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import type { LockKey } from '../../../client/locks/lock.ts';
+import { LinkedAbortController } from '../../../shared/async/abort.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { wrapError } from '../../../shared/failures.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import { withClient } from '../../framework/arguments/connection-options.ts';
+import { argument, flag, parseDurationOrZero } from '../../framework/arguments/flags.ts';
 import {
   keepChildrenFlag,
   warnAboutConsumedFlags,
-} from '../framework/arguments/program-arguments.ts';
-import { defineCommand, type Run } from '../framework/command-context.ts';
-import { exitCodeOf, ReportedExit } from '../framework/exit-codes.ts';
-import { keyToPaste } from '../framework/output/key-to-paste.ts';
-import { noteWriter, printNote } from '../framework/output/output.ts';
-import { connectionListeners } from './shared/keys/connection-listeners.ts';
-import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from './shared/locks.ts';
+} from '../../framework/arguments/program-arguments.ts';
+import { hasFlag } from '../../framework/arguments/split-words.ts';
+import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
+import { exitCodeOf, ReportedExit } from '../../framework/exit-codes.ts';
+import { keyToPaste } from '../../framework/output/key-to-paste.ts';
+import { noteWriter, printNote } from '../../framework/output/output.ts';
+import { connectionListeners } from '../shared/keys/connection-listeners.ts';
+import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from '../shared/locks.ts';
+import { listLocks, locksSchema } from './list-locks.ts';
 
 const flags = [
+  flag('--list', 'show the holders and waiters of locks and elections instead'),
   queueTtlFlag,
   flag(
     '--wait <duration>',
@@ -34,7 +37,6 @@ const flags = [
     'exit with n instead of 4 if another process holds the lock',
     parseExitCode,
   ),
-  flag('-q, --quiet', 'print nothing if another process holds the lock').helpGroup('Output:'),
   graceFlag,
   keepChildrenFlag(),
 ];
@@ -45,6 +47,7 @@ export const command = defineCommand({
     'mokv lock jobs/report -- ./report.sh',
     'mokv lock jobs/cron --no-wait -q -E 0 -- ./nightly.sh',
     "mokv lock db/migrate --wait 1m -- sh -c 'echo token $MOKV_FENCING_TOKEN'",
+    'mokv lock --list jobs/',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
   notes: `The program receives MOKV_LOCK (the name), MOKV_LOCK_KEY and MOKV_FENCING_TOKEN. The token
@@ -52,24 +55,43 @@ increases with each holder; protected resources should reject tokens lower than 
 If the lock is lost, the program gets SIGTERM, then SIGKILL after --grace, and mokv exits with 1.
 When the program is stopped, the lock is held until all of its child processes have exited.
 If a signal kills the program, the exit code is 128 + the signal number.
---timeout limits connecting to the cluster, not the wait for the lock or the program.`,
+--timeout limits connecting to the cluster, not the wait for the lock or the program.
+With -q, nothing is printed if another process holds the lock. -o and -j need --list.`,
   arguments: [
-    argument('<lock>', 'lock name; waiters are queued under LOCK/'),
+    argument('[lock]', 'lock name (waiters are queued under LOCK/), or a prefix with --list'),
     argument('[words...]', 'the program to run, after --'),
   ],
   flags,
-  formats: [],
-  action: runUnderLock,
+  formats: ['plain', 'table', 'json', 'ndjson'],
+  schema: locksSchema,
+  traits: ({ list }) => (list ? { changesData: false, isPaged: true } : {}),
+  action: lock,
 });
+
+async function lock(
+  run: Run<typeof flags>,
+  name: string | undefined,
+  words: string[],
+): Promise<void> {
+  const hint = 'to see the holders: mokv lock --list; to run a program: mokv lock NAME -- PROGRAM';
+  const reject = (message: string) => new MokvError('USAGE', message, { hint });
+  if (run.options.list) {
+    if (words.length > 0) throw reject('--list accepts one prefix and no program');
+    return listLocks(run, name ?? '');
+  }
+  if (name === undefined) throw reject('no lock specified');
+  checkKey(name);
+  if (words.length === 0) throw reject('no program specified');
+  if (run.clients) throw reject('running a program under a lock is not available in the REPL');
+  // Otherwise, mokv would consume the -j of `make -j`.
+  if (run.parsed && hasFlag(run.parsed, '--output', '--write-out', '--json', '--color'))
+    throw reject('-o, -j and --color require --list');
+  // MOKV_OUTPUT must not silence the notes.
+  return runUnderLock(withOptions(run, { ...run.options, output: 'plain' as const }), name, words);
+}
 
 /** Runs the program while holding the lock, and exits with its exit code. */
 async function runUnderLock(run: Run<typeof flags>, name: string, words: string[]): Promise<void> {
-  checkKey(name);
-  if (words.length === 0) {
-    throw new MokvError('USAGE', 'no program specified', {
-      hint: 'specify the program after --, for example: mokv lock NAME -- ./program',
-    });
-  }
   warnAboutConsumedFlags(run, words);
   const exit = await withClient(run, async (client, call) => {
     await using held = await acquire(run, client, call, name);
@@ -91,7 +113,7 @@ async function acquire(
   call: CallLimits,
   name: string,
 ): Promise<LockKey> {
-  const { LockKey } = await import('../../client/locks/lock.ts');
+  const { LockKey } = await import('../../../client/locks/lock.ts');
   const { options } = run;
   const mayWait = options.wait !== false && options.wait !== 0;
   let holder: Item | undefined = await firstInQueue(client, name, call);
@@ -163,7 +185,7 @@ async function failAsHeld(run: Run<typeof flags>, name: string, holder: Item): P
   const message = `lock ${quoted(name)} is already held`;
   if (holder.leaseId === 0)
     throw new MokvError('CONDITION_FAILED', message, { hint: strayKeyHint(holder) });
-  const hint = `to see when it was acquired: mokv get ${keyToPaste(run, holder.key, 'KEY')} --meta`;
+  const hint = `to see who holds it: mokv lock --list ${keyToPaste(run, `${name}/`, 'PREFIX')}`;
   if (!quiet && conflictExitCode === undefined)
     throw new MokvError('CONDITION_FAILED', message, { hint });
   await printNote(run, message, hint);

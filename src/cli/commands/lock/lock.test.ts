@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { MokvError } from '../../../shared/errors.ts';
 
 const cluster = commandsForEachTest();
 
