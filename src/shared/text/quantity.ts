@@ -1,3 +1,5 @@
+import { localOffsetAt } from '../time/local-offset.ts';
+
 /** Formats an age in its largest units, as in "1m" or "3d4h". */
 export function formatAge(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
@@ -78,10 +80,7 @@ export function formatClock(ms: number): string {
 
 /** The local time of day, for example "12:03:39". */
 export function formatTimeOfDay(unixMs: number): string {
-  const date = new Date(unixMs);
-  return [date.getHours(), date.getMinutes(), date.getSeconds()]
-    .map((number) => `${number}`.padStart(2, '0'))
-    .join(':');
+  return formatTime(unixMs).slice(-8);
 }
 
 /** Formats a fraction from 0 to 1 as a percentage, for example "0.0 %" or "12 %". */
@@ -143,6 +142,5 @@ export function formatDate(time: number | Date): string {
 
 /** The local day and time, for example "2026-01-31 12:03:39". */
 export function formatTime(unixMs: number): string {
-  const offsetMs = new Date(unixMs).getTimezoneOffset() * 60_000;
-  return `${formatDate(unixMs - offsetMs)} ${formatTimeOfDay(unixMs)}`;
+  return new Date(unixMs + localOffsetAt(unixMs)).toISOString().slice(0, -5).replace('T', ' ');
 }

@@ -1,4 +1,5 @@
 import { formatTime } from '../text/quantity.ts';
+import { localOffsetAt } from './local-offset.ts';
 
 // In this file, `wallClockMs` is a local wall-clock reading, encoded in Unix milliseconds as if it were UTC.
 
@@ -70,10 +71,6 @@ export function formatUtcOffset(offsetMs: number): string {
 export function formatZonedTime(unixMs: number): string {
   const offsetMs = localOffsetAt(unixMs);
   return `${formatTime(unixMs)} ${offsetMs === 0 ? 'UTC' : formatUtcOffset(offsetMs)}`;
-}
-
-function localOffsetAt(unixMs: number): number {
-  return -new Date(unixMs).getTimezoneOffset() * 60_000;
 }
 
 /**
