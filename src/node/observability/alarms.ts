@@ -40,6 +40,12 @@ const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
   'disk-slow': 'disk-hangs',
 };
 
+/**
+ * How long a cause must last before `pollAlarms` raises its alarm. Lag includes any time without a leader, so after an
+ * outage every node, even the new leader, is behind until it has applied the first entry of the term.
+ */
+const raiseDelaysMs: Partial<Record<AlarmKind, number>> = { behind: 2000 };
+
 export interface Alarm {
   readonly kind: AlarmKind;
   /** Distinguishes alarms of the same kind: a peer or file name. */
@@ -122,12 +128,18 @@ export class Alarms {
 /** Polls `diagnose` and raises or clears alarms to match. @returns a function that stops polling. */
 export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): () => void {
   const seenAt = new Map<string, number>();
+  let presentSince = new Map<string, number>();
   const isSuperseded = ({ kind }: Alarm): boolean =>
     alarms.raised.some((other) => other.kind === supersededBy[kind]);
   const timer = new Interval(() => {
     const now = performance.now();
+    const before = presentSince;
+    presentSince = new Map();
     for (const alarm of diagnose()) {
-      if (!isSuperseded(alarm)) alarms.raise(alarm);
+      const since = before.get(keyOf(alarm)) ?? now;
+      const isDue = now - since >= (raiseDelaysMs[alarm.kind] ?? 0);
+      if (isDue && !isSuperseded(alarm)) alarms.raise(alarm);
+      presentSince.set(keyOf(alarm), since);
       seenAt.set(keyOf(alarm), now);
     }
     for (const alarm of alarms.raised) {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { leaderStatus } from '../../../test/support/raft/leader-status.ts';
+import type { RaftStatus } from '../raft/status.ts';
 import { Alarms, pollAlarms } from './alarms.ts';
 import { Journal } from './journal.ts';
 import { diagnose } from './progress-alarms.ts';
@@ -22,6 +23,26 @@ it('logs a flapping alarm once, and leaves other alarms alone', () => {
   stop();
   expect(alarms.raised.map(({ kind }) => kind)).toEqual(['damaged-file']);
   expect(log.lines.slice(1).map(({ message }) => message)).toEqual(['alarm raised', 'alarm ended']);
+});
+
+it.each([
+  ['leader', 'behind: it has not applied what was committed 20 s ago'],
+  ['follower', 'behind the leader: it has not applied what was committed 20 s ago'],
+] as const)('after an outage, a %s is behind only if it does not catch up', (role, message) => {
+  const alarms = new Alarms(new CapturedLog(), new Journal(Date.now));
+  const current = { ...leaderStatus('n1', ['n1', 'n2']), role };
+  const justElected = { ...current, lagMs: 20_000, isCurrent: false };
+  const leaderless = { ...justElected, leader: undefined };
+  let status: RaftStatus;
+  const stop = pollAlarms(alarms, () => diagnose(status));
+  for (status of [leaderless, justElected, leaderless, justElected, justElected, current]) {
+    vi.advanceTimersByTime(1000);
+    expect(alarms.raised).toEqual([]);
+  }
+  status = justElected;
+  vi.advanceTimersByTime(2500);
+  stop();
+  expect(alarms.raised).toMatchObject([{ kind: 'behind', message }]);
 });
 
 it('never shows store-nearly-full next to store-full', () => {

@@ -23,7 +23,7 @@ export function diagnose(status: RaftStatus): Alarm[] {
   const isBehind = status.leader !== undefined && !status.isCurrent && status.lagMs !== undefined;
   const behind: Alarm = {
     kind: 'behind',
-    message: `behind the leader: ${lagText(status)}`,
+    message: `behind${status.role === 'leader' ? '' : ' the leader'}: ${lagText(status)}`,
     remedy: "if 'mokv doctor' shows no other cause, check the node's CPU and network",
   };
   return [

@@ -161,7 +161,8 @@ function stateText(status: mokv.v1.StatusResponse): string {
   if (state === 'healthy') return 'ready';
   if (state === 'drained') return '! drained';
   if (state === 'behind' && lagMs != null) {
-    return `! not ready, ${formatShortDuration(lagMs)} behind the leader`;
+    const whom = status.role === 'leader' ? '' : ' the leader';
+    return `! not ready, ${formatShortDuration(lagMs)} behind${whom}`;
   }
   if (state !== 'no-leader') return `! not ready, ${describeState('it', state)}`;
   const contact = leaderContactMs == null ? 'never' : `${formatShortDuration(leaderContactMs)} ago`;
