@@ -13,6 +13,7 @@ it.each([
   ['dev', devQuorumHint, noLeader],
   ['dev', devQuorumHint, wrapError(noLeader, { code: 'UNHEALTHY' })],
   ['dev', 'see the file', wrapError(noLeader, { hint: 'see the file' })],
+  ['dev', `go stale; ${devQuorumHint}`, wrapError(noLeader, { hint: 'go stale; recover' })],
   ['serve', 'recover', noLeader],
 ] as const)('the console of %s --top shows the hint "%s"', async (type, hint, error) => {
   const [show, onReport] = [vi.fn(), vi.fn()];

@@ -38,13 +38,13 @@ export async function reportError(
 }
 
 /**
- * Replaces the generic NO_LEADER hint with one for `mokv dev`. A hint that the command has customized is kept, because
+ * Replaces the generic NO_LEADER hint with one for `mokv dev`. What the command has added to the hint is kept, because
  * it may contain essential details, such as the location of unsaved edits.
  */
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
-  const isInherited = noLeader && error instanceof MokvError && error.hint === noLeader.hint;
-  return isInherited ? wrapError(error, { hint: devQuorumHint }) : error;
+  if (!(noLeader?.hint && error instanceof MokvError)) return error;
+  return wrapError(error, { hint: error.hint?.replace(noLeader.hint, devQuorumHint) });
 }
 
 /** Formats an error for stderr and determines the exit code. */

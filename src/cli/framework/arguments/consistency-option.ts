@@ -1,6 +1,7 @@
 import type { Consistency, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import type { Run } from '../command-context.ts';
 import { withClient } from './connection-options.ts';
 import { flag, type OptionsOf, parseDuration } from './flags.ts';
@@ -33,5 +34,11 @@ export function withReadClient<Result>(
       hint: 'omit either --max-lag or --consistency',
     });
   }
-  return withClient(run, (client, call) => use(client, { ...call, consistency, maxLagMs: maxLag }));
+  return withClient(run, (client, call) =>
+    use(client, { ...call, consistency, maxLagMs: maxLag }),
+  ).catch((error: unknown) => {
+    if (consistency === 'stale' || !hasCode(error, 'NO_LEADER')) throw error;
+    const stale = 'to read data that may be out of date, add --consistency stale';
+    throw wrapError(error, { hint: error.hint ? `${stale}; ${error.hint}` : stale });
+  });
 }
