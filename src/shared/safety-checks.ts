@@ -15,6 +15,7 @@ export const safetyChecks = {
   'unused-flag': 'mistake',
   assignment: 'mistake',
   'lost-quotes': 'mistake',
+  'broken-json': 'mistake',
   'leading-slash': 'mistake',
   'folder-as-key': 'mistake',
   'literal-wildcard': 'mistake',

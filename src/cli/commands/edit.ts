@@ -1,9 +1,9 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
 import type { Condition } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
@@ -13,11 +13,13 @@ import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
 import { runChild } from '../../supervisor/process/run-child.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
 import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import { folderHint } from '../advice/folder-hint.ts';
+import { offer } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
-import { argument } from '../framework/arguments/flags.ts';
+import { argument, flag } from '../framework/arguments/flags.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
 import {
@@ -30,14 +32,19 @@ import {
   write,
 } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
-import { checkSafety, isLiteral } from '../framework/safety.ts';
+import { asMokvError } from '../framework/report-error.ts';
+import { canAsk, checkSafety, isLiteral } from '../framework/safety.ts';
+
+const flags = [flag('--no-validate', 'save a JSON value even if it is no longer valid'), noteFlag];
 
 export const command = defineCommand({
   sentence: 'Edit a value in your editor, failing if it is modified concurrently.',
   examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
-  exitCodes: [0, 1, 2, 4, 5, 6, 7],
+  exitCodes: [0, 1, 2, 4, 5, 6, 7, 9],
+  notes:
+    'If your changes cannot be saved, they are kept in a private file, and its path is printed.',
   arguments: [argument('<key>', 'key to edit or create')],
-  flags: [noteFlag],
+  flags,
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       key: keySchema,
@@ -48,55 +55,108 @@ export const command = defineCommand({
 });
 
 /** Opens a copy of the value in an editor and saves it with compare-and-swap. */
-async function editKey(run: Run, key: string): Promise<void> {
+async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
   const before = await readOriginal(run, key);
+  const saved = await withCopy(run, key, before.value, async (path) => {
+    const value = await editValue(run, key, before.value, path);
+    if (Buffer.compare(value, before.value) === 0) return undefined;
+    const result = await withClient(run, (client, call) =>
+      client.set(key, value, { ...call, condition: before.condition, keepTtl: true }),
+    ).catch((error: unknown) => {
+      const cause = asMokvError(error);
+      const isConflict = cause.code === 'CONDITION_FAILED';
+      const message = isConflict ? `${quoted(key)} was modified concurrently` : cause.message;
+      // The path of the file is the only hint.
+      throw wrapError(cause, { message, hint: '' });
+    });
+    return { ...result, value };
+  });
+  if (saved === undefined) {
+    const isAbsent = before.condition.type === 'absent';
+    const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
+    const hintRequest = { keys: isAbsent ? [key] : [], command: 'list' };
+    const hint = await withClient(run, (client, call) =>
+      folderHint(run, client, call, hintRequest),
+    );
+    return printWarning(run, note, hint);
+  }
+  const { revision, created, value } = saved;
+  await printDiff(run, before, value);
+  await printResult(run, {
+    text: formatWriteResult(revision),
+    record: { key, rev: revision, created },
+  });
+  if (created) await printNote(run, `created ${quoted(key)}`);
+}
+
+/** Runs `use` on a private temporary file. If that fails after the file has changed, keeps it and reports its path. */
+async function withCopy<Result>(
+  run: Run,
+  key: string,
+  value: Uint8Array,
+  use: (path: string) => Promise<Result>,
+): Promise<Result> {
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-')).catch(
     rethrowTemporaryError(tmpdir()),
   );
   const path = join(directory, fileNameOf(key));
-  let isKept = false;
+  let [isCopied, isKept] = [false, false];
   try {
-    await writeFile(path, before.value, { mode: 0o600 }).catch(rethrowTemporaryError(path));
-    await editFile(run, path);
-    const { bytes: saved } = await readSmallFile(path).catch((error: unknown) => {
-      isKept = !isMissingFile(error);
-      throw error;
-    });
-    // Without a terminal, assume that the editor is a script and keep its output byte for byte.
-    const value = run.stdin.isTTY ? stripAddedNewline(before.value, saved) : saved;
-    if (Buffer.compare(value, before.value) === 0) {
-      const isAbsent = before.condition.type === 'absent';
-      const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
-      const hintRequest = { keys: isAbsent ? [key] : [], command: 'list' };
-      const hint = await withClient(run, (client, call) =>
-        folderHint(run, client, call, hintRequest),
-      );
-      return await printWarning(run, note, hint);
-    }
-    isKept = true;
-    const { revision, created } = await withClient(run, (client, call) =>
-      client.set(key, value, { ...call, condition: before.condition, keepTtl: true }),
-    ).catch((error: unknown) => {
-      throw toSaveError(error, key, path);
-    });
-    isKept = false;
-    const record = { key, rev: revision, created };
-    await printDiff(run, before, value);
-    await printResult(run, { text: formatWriteResult(revision), record });
-    if (created) await printNote(run, `created ${quoted(key)}`);
-    if (looksLikeJson(before.value) && !looksLikeJson(value))
-      await printNote(run, `${quoted(key)} is no longer valid JSON`);
+    await writeFile(path, value, { mode: 0o600 }).catch(rethrowTemporaryError(path));
+    isCopied = true;
+    return await use(path);
   } catch (error) {
-    if (run.signal.aborted && (await isChanged(path, before.value))) {
-      isKept = true;
-      await write(
-        run.stderr,
-        formatStderrMessage('interrupted', `your changes are saved in ${path}`),
-      );
+    const hint = isCopied ? await locateChanges(path, value) : undefined;
+    if (hint === undefined) throw error;
+    isKept = true;
+    const cause = asMokvError(error);
+    // The error report omits an interruption, and replaces the hint of a write whose outcome is unknown.
+    if (run.signal.aborted || cause.requestId) {
+      const note = run.signal.aborted ? 'interrupted' : 'the value may not have been saved';
+      await write(run.stderr, formatStderrMessage(note, hint));
+      throw error;
     }
-    throw error;
+    throw wrapError(cause, { hint: cause.hint ? `${cause.hint}; ${hint}` : hint });
   } finally {
-    if (!isKept) await rm(directory, { recursive: true });
+    if (!isKept) await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** Runs the editor until a JSON value is valid again, or the user accepts it as it is. */
+async function editValue(
+  run: Run<typeof flags>,
+  key: string,
+  before: Uint8Array,
+  path: string,
+): Promise<Uint8Array> {
+  const mustBeJson =
+    run.options.validate &&
+    resolveValueFormat({ head: before, sizeBytes: before.length }, 'auto') === 'json';
+  for (;;) {
+    await editFile(run, path);
+    const { bytes } = await readSmallFile(path);
+    // Without a terminal, assume that the editor is a script and keep its output byte for byte.
+    const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
+    const defect = mustBeJson ? findJsonDefect(value) : undefined;
+    if (defect === undefined) return value;
+    if (canAsk(run) && (await offer(run, `Invalid JSON: ${escapeLine(defect)}\nEdit again?`)))
+      continue;
+    const message = `${quoted(key)} is no longer valid JSON`;
+    await checkSafety(run, {
+      check: 'broken-json',
+      message,
+      hint: 'if you mean it, add --no-validate',
+    });
+    return value;
+  }
+}
+
+function findJsonDefect(value: Uint8Array): string | undefined {
+  try {
+    JSON.parse(Buffer.from(value).toString());
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
   }
 }
 
@@ -111,15 +171,17 @@ function fileNameOf(key: string): string {
   return /\w[\w.-]{0,63}$/.exec(key)?.[0] ?? 'value';
 }
 
-function looksLikeJson(value: Uint8Array): boolean {
-  return resolveValueFormat({ head: value, sizeBytes: value.length }, 'auto') === 'json';
-}
-
-function isChanged(path: string, before: Uint8Array): Promise<boolean> {
-  return readSmallFile(path).then(
+/** Returns a hint that says where the changes to a copy of `before` are, or undefined if there are none. */
+async function locateChanges(path: string, before: Uint8Array): Promise<string | undefined> {
+  const isChanged = await readSmallFile(path).then(
     ({ bytes }) => !bytes.equals(before),
     (error: unknown) => !isMissingFile(error),
   );
+  if (isChanged) return `your changes are saved in ${path}`;
+  // An editor that was killed may have left them in a file of its own, such as vim's swap file.
+  const names = await readdir(dirname(path)).catch(() => []);
+  const hasOthers = names.some((name) => name !== basename(path));
+  return hasOthers ? `the editor's recovery files are in ${dirname(path)}` : undefined;
 }
 
 /**
@@ -163,23 +225,21 @@ async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
  * wait for the editor after SIGTERM, so it isn't left attached to the terminal. Without a terminal, the editor is a
  * script and is interrupted normally.
  */
-async function editFile({ environment, signal }: CommandContext, path: string): Promise<void> {
+async function editFile(
+  { environment, signal, lend }: CommandContext,
+  path: string,
+): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
   const sh = (script: string): Promise<number> =>
     runChild({ words: ['/bin/sh', '-c', script, 'sh', path] }, signal);
-  const code = isatty(0)
-    ? await withCtrlCIntercepted(() => sh(`trap : INT TERM; ${editor} "$1"`))
-    : await sh(`${editor} "$1"`);
+  const edit = (): Promise<number> =>
+    isatty(0)
+      ? withCtrlCIntercepted(() => sh(`trap : INT TERM; ${editor} "$1"`))
+      : sh(`${editor} "$1"`);
+  const code = await (lend ? lend(edit) : edit());
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
   throw new MokvError('CANCELLED', `the editor exited with code ${code}; nothing was changed`, {
     hint: `the editor was ${quoted(editor)}; set EDITOR or VISUAL to change it`,
   });
-}
-
-function toSaveError(error: unknown, key: string, path: string): unknown {
-  if (!(error instanceof MokvError)) return error;
-  const isConflict = error.code === 'CONDITION_FAILED';
-  const message = isConflict ? `${quoted(key)} was modified concurrently` : error.message;
-  return wrapError(error, { message, hint: `your changes are saved in ${path}` });
 }

@@ -56,6 +56,8 @@ export interface CommandContext {
   readonly ask?: (question: string) => Promise<string>;
   /** Receives errors, warnings and results as data. Set only in the dashboard, which builds its dialogs from them. */
   readonly onReport?: (report: CommandReport) => void;
+  /** Frees the terminal while `work` runs an editor. Set only in the REPL and the dashboard. */
+  readonly lend?: ((work: () => Promise<number>) => Promise<number>) | undefined;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
   /** The full keys of a write in a REPL folder, such as `key "a/b"`. `printResult` moves them to its line. */

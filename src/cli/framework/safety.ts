@@ -48,7 +48,7 @@ function isInteractive({ folder, ask, parsed }: CommandContext): boolean {
 }
 
 /** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
-function canAsk(run: CheckedRun): boolean {
+export function canAsk(run: CheckedRun): boolean {
   const { options, parsed } = run;
   // `input` is undefined for a command that has no question of its own.
   if (options.yes || options.dryRun || !(options.input ?? isInteractive(run))) return false;

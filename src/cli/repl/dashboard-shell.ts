@@ -77,7 +77,9 @@ class ConsoleShell implements CommandShell {
   readonly #stopConnecting: () => Promise<unknown>;
   /** Receives the running command's output. Undefined when idle. */
   #terminal: LineTerminal | undefined;
-  #editing: Promise<number> | undefined;
+  #running: Promise<number> | undefined;
+  /** Whether the running command has opened an editor. */
+  #hasEdited = false;
 
   constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
     this.history = history;
@@ -129,16 +131,18 @@ class ConsoleShell implements CommandShell {
     // Skip a command that was still queued when the user quit, so that it does not open new connections.
     if (signal.aborted) return exitCodeOfSignal('SIGINT');
     const onLine = (one: Line): void => {
-      // If a signal closed the dashboard during `edit`, write to stderr instead, so that the user still sees where the
+      // If the dashboard closed during `edit`, write to stderr instead, so that the user still sees where the
       // edited text was saved.
-      if (this.#editing === undefined || !this.#outer.signal.aborted) terminal.onLine(one);
+      const isClosed = this.#outer.signal.aborted || this.#closing.signal.aborted;
+      if (!this.#hasEdited || !isClosed) terminal.onLine(one);
       else this.#outer.stderr.write(`${escapeLine(textOf(one))}\n`);
     };
     this.#terminal = { ...terminal, onLine };
     this.#session.settings.readonly = this.#readonly;
     this.#session.hasFullKeys = terminal.hasFullKeys ?? false;
     try {
-      return await runInteractiveLine(this.#session, line, signal);
+      this.#running = runInteractiveLine(this.#session, line, signal);
+      return await this.#running;
     } finally {
       await this.#session.output.endLine();
       for (const stream of [this.#stdout, this.#stderr]) stream.endLine();
@@ -147,7 +151,7 @@ class ConsoleShell implements CommandShell {
           plain('mokv: transaction pending: run exec to commit or discard to abort', 'dim'),
         );
       this.#terminal = undefined;
-      this.#editing = undefined;
+      this.#hasEdited = false;
       this.#session.hasFullKeys = false;
     }
   }
@@ -172,7 +176,7 @@ class ConsoleShell implements CommandShell {
 
   async close(): Promise<void> {
     this.#closing.abort('SIGTERM');
-    await Promise.allSettled([this.#stopConnecting(), this.#editing]);
+    await Promise.allSettled([this.#stopConnecting(), this.#hasEdited && this.#running]);
     await Promise.all([this.#session.close(), this.#clients.close()]);
   }
 
@@ -182,9 +186,10 @@ class ConsoleShell implements CommandShell {
 
   async #lend(work: () => Promise<number>): Promise<number> {
     const lentAt = performance.now();
-    this.#editing = this.#terminal?.lend?.(work);
-    if (!this.#editing) throw new MokvError('USAGE', 'the editor requires its own terminal');
-    const exit = await this.#editing;
+    const lend = this.#terminal?.lend;
+    if (!lend) throw new MokvError('USAGE', 'the editor requires its own terminal');
+    this.#hasEdited = true;
+    const exit = await lend(work);
     this.#session.userWaitMs += performance.now() - lentAt;
     return exit;
   }

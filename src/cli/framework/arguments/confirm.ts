@@ -57,7 +57,7 @@ export async function confirm(
   const shown = (line ? `${escapeLine(line)}\n` : '') + escapeBytes(Buffer.from(question));
   const isYes =
     name === undefined
-      ? /^y(es)?$/i.test(await ask(run, `${shown} [y/N] `))
+      ? /^y(es)?$/i.test((await ask(run, `${shown} [y/N] `)) ?? '')
       : name === (await ask(run, `${shown}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
   // A one-shot command connects anew, and another terminal may have switched the context while the question was open.
@@ -68,6 +68,13 @@ export async function confirm(
       hint: 'nothing was changed; run the command again',
     });
   }
+}
+
+/** Offers a harmless step, which Enter accepts. EOF declines it. */
+export async function offer(context: CommandContext, question: string): Promise<boolean> {
+  const answer = await ask(context, `${question} [Y/n] `);
+  if (context.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  return /^(y(es)?)?$/i.test(answer ?? 'no');
 }
 
 /** Returns undefined for a command without a cluster. A failed lookup only leaves out the ID. */
@@ -92,14 +99,14 @@ async function productionPrompt(run: LocalRun, name: string): Promise<string> {
   return paint.red(`This is a production cluster. Type ${name} to continue: `);
 }
 
-/** Prompts the user and returns the trimmed input. */
-async function ask(context: CommandContext, prompt: string): Promise<string> {
+/** Prompts the user and returns the trimmed input, or undefined at EOF. */
+async function ask(context: CommandContext, prompt: string): Promise<string | undefined> {
   if (context.ask !== undefined) return (await context.ask(prompt)).trim();
   const { stdin, stderr, signal } = context;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {
-    const answered = new Promise<string>((resolve) => {
-      lines.once('close', () => resolve(''));
+    const answered = new Promise<string | null>((resolve) => {
+      lines.once('close', () => resolve(null));
       lines.question(prompt, (line) => {
         resolve(line);
         // Stop at once, or the stream would ask the REPL for another line.
@@ -108,7 +115,7 @@ async function ask(context: CommandContext, prompt: string): Promise<string> {
     });
     const answer = await race(signal, answered);
     if (answer === undefined) throw new MokvError('CANCELLED', 'interrupted');
-    return answer.trim();
+    return answer?.trim();
   } finally {
     lines.close();
   }

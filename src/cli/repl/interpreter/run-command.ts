@@ -103,7 +103,6 @@ function runParsed(
   const use = parsed.entry?.terminal;
   if (use === 'dashboard') return runDashboard(session, context);
   const work = () => run(context, context.folder === undefined ? parsed : inFolder(parsed));
-  if (use === 'editor' && session.terminal !== undefined) return session.terminal.lend(work);
   return parsed.traits.isPaged && !parsed.isRaw ? paged(session, work) : work();
 }
 

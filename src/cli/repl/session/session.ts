@@ -185,6 +185,7 @@ export class Session {
       ...this.output.forCommand(parsed?.isRaw ?? environment.output === 'raw'),
       signal: this.signal,
       clients: this.#clients,
+      lend: this.terminal?.lend,
     };
   }
 
