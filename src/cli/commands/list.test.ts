@@ -32,10 +32,8 @@ it.each(['list --values -o plain', 'get --prefix l'])('%s prints whole values', 
 it('prints a table of metadata, also if the terminal has no size', async () => {
   const { revision } = await node.kv.set('a', '1', { note: 'why' });
   const [head, row] = await linesOf('list --meta', 0);
-  expect(head).toBe('KEY  REV  VERSION  EXPIRES  USER  CHANGED');
-  expect(row).toMatch(
-    new RegExp(`^a    ${revision}    1        never    root  [\\d :-]{19}  "why"$`),
-  );
+  expect(head).toBe('KEY  REV  VERSION  EXPIRES  AGE  USER  NOTE');
+  expect(row).toMatch(new RegExp(`^a    ${revision}    1        never    \\w+ +root  why$`));
 });
 
 it('prints no header without values or without keys', async () => {

@@ -1,6 +1,6 @@
 import { keyFields, metaFields, valueFields } from '../../../../shared/keys/key-json.ts';
-import { count, formatTime } from '../../../../shared/text/quantity.ts';
-import { jsonText } from '../../../../shared/text/quoted.ts';
+import { count, formatAge } from '../../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import { authorLine } from '../../../../terminal/author-line.ts';
 import { escapeLine } from '../../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../../terminal/styled-text.ts';
@@ -28,7 +28,7 @@ type EntryOutputOptions = Partial<OptionsOf<typeof columnFlags>> &
 
 export type Entries = AsyncIterable<ListedEntry> | Iterable<ListedEntry>;
 
-const metaHead = ['KEY', 'REV', 'VERSION', 'EXPIRES', 'USER', 'CHANGED'];
+const metaHead = ['KEY', 'REV', 'VERSION', 'EXPIRES', 'AGE', 'USER', 'NOTE'];
 
 /**
  * Streams one line per entry and returns the count. Throws at the end if any key was skipped. With an empty
@@ -79,10 +79,8 @@ function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
 
 function metaRow(key: string, meta: ItemMeta): readonly [Line, string] {
   const { modRevision, version, author } = meta;
-  const cells = [`${modRevision}`, `${version}`, expiryText(meta)].flatMap((text) => plain(text));
-  const note = author?.note ? `  ${jsonText(author.note)}` : '';
-  return [
-    [...plain(key, 'strong'), ...cells, ...plain(author?.user || '-', 'name')],
-    author ? formatTime(author.timeMs) + note : '-',
-  ];
+  const age = author ? formatAge(Math.max(unixTimeMs() - author.timeMs, 0)) : '-';
+  const cells = [modRevision, version, expiryText(meta), age].flatMap((one) => plain(`${one}`));
+  const user = plain(author?.user || '-', 'name');
+  return [[...plain(key, 'strong'), ...cells, ...user], escapeLine(author?.note ?? '')];
 }
