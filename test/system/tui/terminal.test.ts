@@ -160,6 +160,18 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     expect(await at.reportsMouse()).toBe(false);
   });
 
+  it('asks about broken JSON after the editor closes, and keeps the edit on quit', async () => {
+    await nodes[0].run(['set', 'doc', '[1]']);
+    const at = await top(undefined, '', 'sed -i s/]//');
+    await at.type(':edit doc\r');
+    await at.shows('Edit again?');
+    process.kill(await at.pid(), 'SIGTERM');
+    const [, path = ''] =
+      /your changes are saved in (\S+)/.exec(await at.shows('ended with 143')) ?? [];
+    expect(await readFile(path, 'utf8')).toBe('[1');
+    await rm(dirname(path), { recursive: true });
+  });
+
   it('shows lock holders and writers, and breaks a lock', async () => {
     const at = await top();
     const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);

@@ -101,8 +101,9 @@ async function productionPrompt(run: LocalRun, name: string): Promise<string> {
 
 /** Prompts the user and returns the trimmed input, or undefined at EOF. */
 async function ask(context: CommandContext, prompt: string): Promise<string | undefined> {
-  if (context.ask !== undefined) return (await context.ask(prompt)).trim();
-  const { stdin, stderr, signal } = context;
+  const { signal } = context;
+  if (context.ask !== undefined) return (await race(signal, context.ask(prompt)))?.trim();
+  const { stdin, stderr } = context;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {
     const answered = new Promise<string | null>((resolve) => {
