@@ -1,4 +1,4 @@
-import { localOffsetAt } from '../time/local-offset.ts';
+import { localOffsetAt } from './local-offset.ts';
 
 /** Formats an age in its largest units, as in "1m" or "3d4h". */
 export function formatAge(ms: number): string {

@@ -1,5 +1,5 @@
+import { localOffsetAt } from '../text/local-offset.ts';
 import { formatTime } from '../text/quantity.ts';
-import { localOffsetAt } from './local-offset.ts';
 
 // In this file, `wallClockMs` is a local wall-clock reading, encoded in Unix milliseconds as if it were UTC.
 

@@ -1,4 +1,4 @@
-import { readSmallFileSync } from '../files/small-file.ts';
+import { readFileSync } from 'node:fs';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -40,7 +40,7 @@ function ruleOf(zone: string): string {
   const text = zone.replace(/^:/, '');
   if (!text.startsWith('/')) return text;
   try {
-    return readSmallFileSync(text).bytes.toString('latin1').split('\n').at(-2) ?? '';
+    return readFileSync(text, 'latin1').split('\n').at(-2) ?? '';
   } catch {
     return 'UTC0';
   }

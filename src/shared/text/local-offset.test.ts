@@ -2,10 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { formatTime } from '../text/quantity.ts';
+import { tryParsePastTime } from '../time/past-time.ts';
+import { formatZonedTime } from '../time/time-zones.ts';
 import { localOffsetAt } from './local-offset.ts';
-import { tryParsePastTime } from './past-time.ts';
-import { formatZonedTime } from './time-zones.ts';
+import { formatTime } from './quantity.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
