@@ -1,3 +1,4 @@
+import { messageOf } from '../shared/errors.ts';
 import { isJson } from '../shared/formats/json.ts';
 import { formatSize } from '../shared/text/quantity.ts';
 import { isJsonPrefix, jsonLines } from './json-lines.ts';
@@ -40,12 +41,16 @@ export function resolveValueFormat(value: ValuePreview, format: ValueFormat): Sh
   return asYaml(value, text) === undefined ? 'text' : 'yaml';
 }
 
-/** Whether an edit turns a JSON document into something else. */
-export function isBrokenJson(before: Uint8Array, after: Uint8Array): boolean {
-  const [wasJson, isJson] = [before, after].map(
-    (head) => resolveValueFormat({ head, sizeBytes: head.length }, 'auto') === 'json',
-  );
-  return wasJson === true && !isJson;
+/** Returns the syntax error if an edit turns a JSON object or array into invalid JSON. */
+export function findJsonDefect(before: Uint8Array, after: Uint8Array): string | undefined {
+  if (resolveValueFormat({ head: before, sizeBytes: before.length }, 'auto') !== 'json')
+    return undefined;
+  try {
+    JSON.parse(Buffer.from(after).toString());
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 /** The lines of a value, laid out for `width` cells, but neither escaped nor wrapped. */

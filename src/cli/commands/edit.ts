@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
 import type { Condition } from '../../client/kv-api.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
@@ -15,7 +15,7 @@ import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.
 import { runChild } from '../../supervisor/process/run-child.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
-import { resolveValueFormat } from '../../terminal/value-lines.ts';
+import { findJsonDefect } from '../../terminal/value-lines.ts';
 import { folderHint } from '../advice/folder-hint.ts';
 import { offer } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -129,15 +129,12 @@ async function editValue(
   before: Uint8Array,
   path: string,
 ): Promise<Uint8Array> {
-  const mustBeJson =
-    run.options.validate &&
-    resolveValueFormat({ head: before, sizeBytes: before.length }, 'auto') === 'json';
   for (;;) {
     await editFile(run, path);
     const { bytes } = await readSmallFile(path);
     // Without a terminal, assume that the editor is a script and keep its output byte for byte.
     const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
-    const defect = mustBeJson ? findJsonDefect(value) : undefined;
+    const defect = run.options.validate ? findJsonDefect(before, value) : undefined;
     if (defect === undefined) return value;
     if (canAsk(run) && (await offer(run, `Invalid JSON: ${escapeLine(defect)}\nEdit again?`)))
       continue;
@@ -148,15 +145,6 @@ async function editValue(
       hint: 'if you mean it, add --no-validate',
     });
     return value;
-  }
-}
-
-function findJsonDefect(value: Uint8Array): string | undefined {
-  try {
-    JSON.parse(Buffer.from(value).toString());
-    return undefined;
-  } catch (error) {
-    return messageOf(error);
   }
 }
 

@@ -115,6 +115,20 @@ it.each([
   expect(await at.shows(said)).toMatch(/^┃ > /m);
 });
 
+it("gives a shortcut's question the focus until it is answered", async () => {
+  const state = at.store.getState();
+  await at.end();
+  const shell = exampleShell([]);
+  at = await startExampleScreen(state, {
+    shell: { ...shell, run: (_, terminal) => shell.run('ask', terminal) },
+  });
+  await at.press('Wjj', 'e', '\r');
+  await at.shows('Delete 2 keys? [y/N]');
+  await at.press('n\r');
+  await at.shows('you said "n"');
+  expect(typed()).toBeUndefined();
+});
+
 it.each([
   'get greeting',
   'set a 1',

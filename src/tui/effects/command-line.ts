@@ -220,7 +220,12 @@ export class CommandLine {
           .map((text) => plain(text, 'warning')),
       );
       flush();
+      // A shortcut's question takes the focus, or its answer would act as more shortcuts.
+      const takesFocus = hasFullKeys && store.getState().ui.prompt === undefined;
+      if (takesFocus)
+        store.dispatch({ type: 'promptOpened', purpose: { type: 'command' }, text: '' });
       const answer = await promise;
+      if (takesFocus) store.dispatch({ type: 'promptAccepted' });
       this.#answer = undefined;
       hasPrompted = true;
       waiting.push(plain(`answer: ${answer}`, 'dim'));

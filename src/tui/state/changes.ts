@@ -2,7 +2,7 @@ import { count } from '../../shared/text/quantity.ts';
 import { joinCommands, quoteWord } from '../../terminal/shell-words.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
-import { isBrokenJson } from '../../terminal/value-lines.ts';
+import { findJsonDefect } from '../../terminal/value-lines.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 
 /**
@@ -49,11 +49,11 @@ export function setKey(
   const isNew = revision === undefined;
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
   const after = Buffer.from(value);
-  const isBroken = stored !== undefined && isBrokenJson(stored, after);
+  const defect = stored && findJsonDefect(stored, after);
   return {
     title: `${isNew ? 'Create' : 'Set'} ${key}`,
     preview: [
-      ...(isBroken ? [plain('The value is no longer valid JSON.', 'bad')] : []),
+      ...(defect ? [plain(`The value is no longer valid JSON: ${defect}`, 'bad')] : []),
       ...valueDiff(stored, after),
     ],
     command: `set ${flags} -- ${joinCommands([[key, value]])}`,
