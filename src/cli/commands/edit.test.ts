@@ -31,7 +31,7 @@ async function keptIn(stderr: string): Promise<string> {
 
 describe('an edit that breaks JSON', () => {
   /** Turns [1] into [2, and that into [2] the second time. */
-  const editor = `f() { if grep -q 1 "$1"; then printf '[2' >"$1"; else printf ']' >>"$1"; fi; }; f`;
+  const editor = `f() { read -r v <"$1"; case $v in *1*) printf '[2' >"$1";; *) printf ']' >>"$1";; esac; }; f`;
 
   function edit(line: string, options: CommandRun = {}, value = '[1]') {
     cluster.setKeys({ k: value });

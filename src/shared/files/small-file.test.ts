@@ -33,7 +33,7 @@ describe('readSmallFile', () => {
     expect(bytes.equals(sent)).toBe(true);
   });
 
-  it('is used for all file reads in src/ except storage, package and kernel files', () => {
+  it('is used for all file reads in src/ except storage, package and system files', () => {
     const others = globSync('src/**/*.ts').filter(
       (file) =>
         !file.endsWith('.test.ts') &&
@@ -47,9 +47,10 @@ describe('readSmallFile', () => {
       'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
+      'src/shared/process/process-table.ts',
+      'src/shared/text/local-offset.ts',
       'src/supervisor/delivery/directory-claim.ts',
       'src/supervisor/delivery/staged-file.ts',
-      'src/supervisor/process/process-table.ts',
     ]);
   });
 });

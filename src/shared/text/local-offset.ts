@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -40,6 +40,7 @@ function ruleOf(zone: string): string {
   const text = zone.replace(/^:/, '');
   if (!text.startsWith('/')) return text;
   try {
+    if (!statSync(text).isFile()) return 'UTC0';
     return readFileSync(text, 'latin1').split('\n').at(-2) ?? '';
   } catch {
     return 'UTC0';

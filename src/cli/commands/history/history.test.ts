@@ -24,7 +24,8 @@ it('shows authors on a terminal and in JSON, but not in piped output', async () 
   expect(await atTerminal('watch a --initial --count 1')).toBe(shown);
   expect((await node.run('history a')).stdout).toBe('1\tset\ta\t1\n2\n');
   for (const line of ['history a', 'get a --meta', 'get --prefix a --meta']) {
-    expect(await atTerminal(line)).toContain(author);
+    const isTable = line.includes('--prefix');
+    expect(await atTerminal(line)).toContain(isTable ? 'root  why\\x0a\\x1b[2J' : author);
     expect((await node.run(line)).stdout).not.toContain('root');
     expect(await records(line)).toMatchObject([
       { user: 'root', time_ms: expect.any(Number), note: 'why\n\x1b[2J' },
