@@ -257,7 +257,7 @@ const methods = {
   grantLease: defineOptions(requestChecks, ['condition']),
   keepLease: defineOptions(callChecks),
   revokeLease: defineOptions(requestChecks, guardOptions),
-  leases: defineOptions({ ...callChecks, limit: isLimit, leaseId: isWholeNumber }),
+  leases: defineOptions({ ...callChecks, limit: isLimit, leaseId: isWholeNumber, at: isObject }),
   lock: defineOptions({ ...callChecks, ...contactChecks, ttlMs: isMilliseconds }),
   observe: defineOptions({ ...contactChecks, signal: isSignal }),
   getServers: defineOptions(callChecks),

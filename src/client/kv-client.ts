@@ -42,6 +42,7 @@ import type {
   HistoryOptions,
   KeyRange,
   LeaseInfo,
+  NodeCallOptions,
   Outcome,
   RangeOptions,
   RequestId,
@@ -78,6 +79,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly gossip: GossipClient;
   readonly retention: RetentionClient;
   readonly #calls: RoutedCalls;
+  readonly #nodeCalls: NodeCalls;
   readonly #writes: Writes;
   readonly #watches: Watches;
   /** Serializes retries of `KvView.update` per key. */
@@ -97,6 +99,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     this.#watches = new Watches(this.#calls);
     this.retention = new RetentionClient(calls);
     const nodeCalls = new NodeCalls(this.#calls, endpoints);
+    this.#nodeCalls = nodeCalls;
     this.gossip = new GossipClient(nodeCalls);
     this.cluster = new ClusterClient(nodeCalls, this.gossip);
     this.access = new AccessClient(nodeCalls);
@@ -263,16 +266,16 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 
   /**
    * Lists up to 10,000 leases visible to the caller, sorted by ID and without their keys. With `leaseId`, returns only
-   * that lease, including its keys.
+   * that lease, including its keys. Only the leader knows a lease's `holder`; `at` selects a node.
    */
   leases(
-    options: CallOptions &
+    options: NodeCallOptions &
       Pick<RangeOptions, 'limit'> & { readonly leaseId?: number | undefined } = {},
   ): Promise<readonly LeaseInfo[]> {
     return clientCall({ method: 'leases' }, options, async (call) => {
       const request = { leaseId: call.leaseId ?? 0, limit: toWireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
-      const { leases } = await this.#calls.unary(keysService.leases, request, kind, call);
+      const { leases } = await this.#nodeCalls.unary(keysService.leases, request, kind, call);
       // Also apply the limit here, because servers of release 0.1 ignore it.
       return leases.slice(0, request.limit || undefined).map(toLeaseInfo);
     });

@@ -177,6 +177,10 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);
     await at.type('W8');
     expect(await at.shows('▸job')).toMatch(/job +held +\d+s +root +127\.0\.0\.1:\d+ +mokv lock/);
+    for (const { endpoint } of nodes) {
+      const { stdout } = await nodes[0].run(['lock', '--list', '-j', '-e', endpoint]);
+      expect(JSON.parse(`${stdout}`).locks).toMatchObject([{ program: 'mokv lock' }]);
+    }
     await at.type('d');
     await at.shows('granted:');
     await at.keys('Right', 'Enter');

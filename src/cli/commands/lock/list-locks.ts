@@ -1,7 +1,11 @@
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { LeaseInfo } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
 import { LockTimes } from '../../../client/locks/lock-times.ts';
 import { parseLockName, type QueueEntry, readLocks } from '../../../client/locks/read-locks.ts';
+import { ignoreMokvError } from '../../../shared/errors.ts';
+import { parseHostPort } from '../../../shared/net/host-port.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
@@ -10,6 +14,8 @@ import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { printListing, printNote } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+
+const limits = { leaderMs: 2000 } as const;
 
 export function locksSchema({ z, listSchemas, keySchema, unixMs }: SchemaParts) {
   const entry = z.object({
@@ -39,7 +45,7 @@ export async function listLocks(run: Run, prefix: string): Promise<void> {
     }
     const options = { ...call, signal: run.signal };
     const entries = await readLocks(client, names, new LockTimes(client), options);
-    const leases = new Map((await client.leases(call)).map((lease) => [lease.id, lease]));
+    const leases = new Map((await readLeases(client, call)).map((lease) => [lease.id, lease]));
     return entries.map((entry) => toRecord(entry, leases.get(entry.item.leaseId)));
   });
   if (items.length === 0 && run.stdout.isTTY && run.options.output === undefined)
@@ -60,6 +66,15 @@ export async function listLocks(run: Run, prefix: string): Promise<void> {
     ],
     document: (locks) => ({ locks }),
   });
+}
+
+/** Asks the leader if it is reachable, because no other node knows where leases are renewed from. */
+async function readLeases(client: KvClient, call: CallLimits): Promise<readonly LeaseInfo[]> {
+  const leader = (await client.getServers(call)).find(({ isLeader }) => isLeader);
+  const at = leader && parseHostPort(leader.address);
+  const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.leaderMs);
+  const atLeader = { ...call, at, perfDeadline };
+  return (await client.leases(atLeader).catch(ignoreMokvError)) ?? client.leases(call);
 }
 
 function toRecord({ name, item, place, since }: QueueEntry, lease: LeaseInfo | undefined) {
