@@ -66,7 +66,7 @@ async function runWithoutCommand(context: CommandContext, parsed: ParsedCommand)
 
 const helpHint = "run 'mokv --help' to list the commands";
 
-function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
+export function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
   if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
   const nearest = nearestCommand(context, name.toLowerCase());
   return new MokvError('USAGE', `unknown command "${name}"`, {

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
+import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
+import { AlignedRows } from '../framework/output/interactive-output.ts';
 
 const node = nodeForEachTest({ sharesClient: true });
 
@@ -34,6 +36,16 @@ it('prints a table of metadata, also if the terminal has no size', async () => {
   const [head, row] = await linesOf('list --meta', 0);
   expect(head).toBe('KEY  REV  VERSION  EXPIRES  AGE  USER  NOTE');
   expect(row).toMatch(new RegExp(`^a    ${revision}    1        never    \\w+ +root  why$`));
+});
+
+it('does not widen a column for a cell that cannot fit anyway', async () => {
+  const lines: string[] = [];
+  const show = async (rows: readonly Line[]) => void lines.push(...rows.map(textOf));
+  const rows = new AlignedRows({ show, columns: 60 }, new AbortController().signal);
+  for (const user of ['root', 'u'.repeat(40)])
+    await rows.add([...plain('k'.repeat(30)), ...plain(user)], 'note');
+  await rows.flush();
+  expect(lines[0]).toBe(`${'k'.repeat(30)}  root  note`);
 });
 
 it('prints no header without values or without keys', async () => {

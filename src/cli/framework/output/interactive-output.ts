@@ -62,10 +62,13 @@ export class AlignedRows {
   /** Adds a row. Each span in `texts` becomes a column. */
   async add(texts: Line, last: string | Uint8Array): Promise<void> {
     const cells = texts.map(({ text, tone }) => ({ text: printable(text, 'unicode'), tone }));
+    // A cell that is too wide for its own line must not make every row wrap.
+    let left = this.#screen.columns;
     for (const [column, { text }] of cells.entries()) {
-      const width = widthOf(text);
-      if (width + limits.valueCells > this.#screen.columns) continue;
-      this.#widths[column] = Math.max(this.#widths[column] ?? 0, width);
+      const [width, known] = [widthOf(text), this.#widths[column] ?? 0];
+      const fits = width + (column === 0 ? limits.valueCells : 2) <= left;
+      this.#widths[column] = fits ? Math.max(known, width) : known;
+      left -= this.#widths[column] + 2;
     }
     this.#rows.push({ cells, last: typeof last === 'string' ? last : toPreview(last) });
     if (this.#rows.length >= limits.bufferedRowsMax) await this.flush();

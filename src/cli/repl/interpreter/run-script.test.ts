@@ -158,6 +158,7 @@ describe('a script', () => {
     ['multi; set a 2; .readonly on; EXEC', 'read-only'],
     ['multi\nset a 2\nSETNX b 1\nexec', 'transaction discarded'],
     ['mset a 2 --dry-run', 'is not allowed in a transaction'],
+    ['multi\nsett a 2\nexec', 'unknown command "sett"'],
   ])('rejects %j and sends nothing', async (stdin, stderr) => {
     expect(await repl(['--continue'], { stdin })).toEqual({
       exit: 2,

@@ -8,6 +8,7 @@ import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
+import { unknownCommand } from '../../dispatch.ts';
 import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { isFlag } from '../../framework/arguments/split-words.ts';
@@ -144,6 +145,7 @@ async function operationsOf(
 ): Promise<KeyOperation[]> {
   const { traits, flags, operands, literals = [], unknown } = parsed;
   const { transaction } = traits;
+  if (!parsed.entry && !parseKeyword(parsed.words)) throw unknownCommand(context, parsed.name);
   const names = new Set(flags.map(({ option }) => option.long ?? ''));
   const isSupported =
     names.size <= 1 && [...names].every((name) => transaction?.flags?.includes(name));
