@@ -34,7 +34,7 @@ it('keeps its prompt, commands and output', async () => {
   await at.press(':get a\r', 'count\r', ':q');
   expect(await at.shows('output of count')).toMatch(/> get a.*output of get a.*> count.*> q/s);
   await at.press(esc);
-  await at.shows('q quit');
+  await at.shows('line back');
   await at.press('j');
   expect(await at.shows('▸users/')).toMatch(/Console.*\n│ > count {2}output of count +│\n╰/);
   await at.press(':');
@@ -231,6 +231,15 @@ it('recalls history entries that start with or contain the input', async () => {
   expect(typed()).toBe('get cfg/a');
 });
 
+it('keeps a half-typed line in the history when the user leaves the console', async () => {
+  await at.press(':set half', esc);
+  await at.shows('Up to get your line back');
+  await at.press(':');
+  expect(typed()).toBe('');
+  await at.press(up);
+  expect(typed()?.trim()).toBe('set half');
+});
+
 it('edits a pasted script as lines, and takes a value of any size', async () => {
   await at.press(':', '\x1b[200~set a "1\r2\x1b[201~', '\r', '"', up, 'x');
   await at.shows('... 2x');
@@ -257,6 +266,7 @@ it.each([
   ['watch cfg/', { view: 'keys', watch: { prefix: 'cfg/', isPinned: true } }],
   ['changes 1m cfg/', { view: 'changes', watch: { prefix: 'cfg/', fromRevision: 47_614 } }],
   ['LOCKS', { view: 'locks', prompt: undefined }],
+  ['7', { view: 'leases', prompt: undefined }],
   ['clear', { console: { rows: [] } }],
 ])('handles %j as a dashboard command', async (line, ui) => {
   await at.press(`:${line}\r`);

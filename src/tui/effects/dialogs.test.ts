@@ -1,7 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
-import { exampleDashboard } from '../../../test/support/tui/example-dashboard.ts';
+import {
+  exampleCluster,
+  exampleDashboard,
+  exampleNowMs,
+} from '../../../test/support/tui/example-dashboard.ts';
 import { exampleSource, startExampleScreen } from '../../../test/support/tui/example-screen.ts';
 import { openCommandShell } from '../../cli/repl/dashboard-shell.ts';
 import { withUi } from '../state/state.ts';
@@ -85,6 +89,13 @@ it('does not discard a later change to another key of the command', async () => 
   await at.press('\r');
   await at.shows('failed: cannot undo');
   expect(await pools()).toEqual([20, 20, 20, 20, 20, 20, 30]);
+});
+
+it('says that a change will wait while there is no leader', async () => {
+  const at = await undo(await deploy(10));
+  const updates = [{ type: 'cluster', value: { ...exampleCluster, leaderId: undefined } }] as const;
+  at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
+  expect(await at.shows('The cluster is unavailable')).toContain('Undo revision');
 });
 
 it('shows no values while they are hidden', async () => {

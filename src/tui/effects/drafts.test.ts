@@ -43,3 +43,22 @@ it.each([
   await at.press(save);
   await expect.poll(() => lines[1]).toBe(`set ${flags} -- greeting mine2`);
 });
+
+it('brings back a value that was closed unsaved, until it is closed unchanged', async () => {
+  const at = await startExampleScreen(
+    exampleDashboard({ size: { columns: 80, rows: 24 }, writes: 'on' }),
+  );
+  onTestFinished(() => at.end());
+  const close = async () => {
+    await at.press('\x1b');
+    await expect.poll(() => at.store.getState().ui.prompt).toBeUndefined();
+  };
+  await at.press('jj', 'i', '2');
+  await at.shows('greeting = the value2');
+  await close();
+  await at.press('i');
+  expect(await at.shows('greeting = the value2')).toContain('your unsaved text');
+  await close();
+  await at.press('i');
+  expect(await at.shows('greeting = the value')).not.toContain('value2');
+});

@@ -3,13 +3,12 @@ import { createPreview, previewText } from '../../terminal/value-preview.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
 import { showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
-import type { Prompt, Purpose } from '../state/state.ts';
+import type { Prompt, ValuePurpose } from '../state/state.ts';
 import type { ScreenOptions } from './screen-options.ts';
 
 const limits = { previewBytes: 256 } as const;
 
 type Options = Pick<ScreenOptions, 'store' | 'source'>;
-type ValuePurpose = Extract<Purpose, { type: 'value' }>;
 
 /** Reports a failed change and reopens the prompt with the user's draft. */
 export async function reportFailure(

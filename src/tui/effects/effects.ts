@@ -82,7 +82,10 @@ async function runEffect(
       return typeAhead.holdDuring(commandLine.apply(effect.change, effect.draft));
     case 'runLine':
       return commandLine.run(effect.line);
-
+    case 'keepLine':
+      notify('press : and Up to get your line back');
+      // The leading space keeps it out of the history file.
+      return options.shell.history.add(` ${effect.line}`);
     case 'controlNode':
       if (options.host?.type !== 'dev') return;
       notify(await options.host.control(effect.verb, effect.name));

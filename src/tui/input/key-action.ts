@@ -16,7 +16,8 @@ export type Effect =
   | { readonly type: 'propose'; readonly change: Change }
   /** Applies a confirmed change. `draft` is the user's input, which is reopened if the change fails. */
   | { readonly type: 'make'; readonly change: Change; readonly draft: Prompt | undefined }
-  | { readonly type: 'runLine'; readonly line: string }
+  /** `keepLine` adds an abandoned line to the console's history. */
+  | { readonly type: 'runLine' | 'keepLine'; readonly line: string }
   | { readonly type: 'controlNode'; readonly verb: NodeVerb; readonly name: string | undefined }
   | { readonly type: 'stopCommand' | 'complete' }
   | { readonly type: 'recall'; readonly key: KeyPress };

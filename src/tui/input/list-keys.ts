@@ -1,10 +1,11 @@
 import { formatEvent } from '../../shared/events/format-event.ts';
-import { collapseElections, formatRepeats } from '../../shared/events/repeated-elections.ts';
+import { formatRepeats } from '../../shared/events/repeated-elections.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { newEditor } from '../../terminal/editor/editor-state.ts';
 import type { KeyPress } from '../../terminal/input/key-press.ts';
 import { plain } from '../../terminal/styled-text.ts';
+import { withoutRepeats } from '../lists/events.ts';
 import { nameOf } from '../lists/keys.ts';
 import { listPageSize } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
@@ -128,8 +129,7 @@ function backActions({ ui }: DashboardState): readonly KeyAction[] {
 function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
   const entry = shownTimeline(state).find((one) => one.id === id);
   if (entry === undefined) return [];
-  const rows = collapseElections(entry.events.toReversed(), ({ seenBy }) => seenBy.join());
-  const reports = rows.map((row) => [
+  const reports = withoutRepeats(entry.events).map((row) => [
     ...plain(`${formatTimeOfDay(row.event.timeMs)} ${row.event.seenBy.join(' ')}: `, 'dim'),
     ...plain(formatEvent(row.event, 'withSerials') + formatRepeats(row)),
   ]);
@@ -137,7 +137,7 @@ function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
     {
       type: 'consoleNoted',
       title: plain(formatTimeOfDay(entry.timeMs), 'strong'),
-      lines: [[formatEntry(entry)], ...reports.reverse()],
+      lines: [[formatEntry(entry)], ...reports],
     },
   ];
 }

@@ -63,6 +63,8 @@ function consoleActions(
   if (key === 'pageUp' || key === 'pageDown') return [scrolledAction(state, 'console', key)];
   if (key === 'ctrl-o') return [{ type: 'consoleToggled' }];
   if (state.ui.console.activity === 'asking') return undefined;
+  if (key === 'escape' && prompt.text.trim() !== '')
+    return [{ type: 'dismissed' }, effect({ type: 'keepLine', line: prompt.text })];
   if (key === 'tab') return [effect({ type: 'complete' })];
   if (startsRecall(key)) return [effect({ type: 'recall', key })];
   const continued = continueCommand(prompt, key);

@@ -72,7 +72,7 @@ export function screenCommandAdvice(
 function wordActions(name: string): readonly KeyAction[] | undefined {
   if (quitWords.includes(name)) return [effect({ type: 'quit' })];
   if (name === 'clear' || name === '.clear') return [{ type: 'consoleCleared' }];
-  const view = views.find((one) => one === name);
+  const view = views.find((one, at) => one === name || `${at + 1}` === name);
   return view === undefined
     ? undefined
     : [{ type: 'promptAccepted' }, { type: 'viewChosen', view }];

@@ -74,7 +74,7 @@ export function changeColumns(
   return [
     { name: 'TIME', align: 'left', hideOrder: 5, text: time, sortKey: ({ revision }) => revision },
     numberColumn('REV', 2, ({ revision }) => revision),
-    nameColumn('USER', 6, ({ author }) => author?.user || '-'),
+    nameColumn('USER', 0, ({ author }) => author?.user || '-'),
     textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
     nameColumn('KEY', 0, ({ key }) => key, { shorten: 'middle' }),
     textColumn('VALUE', 4, ({ after }) => textOf(after), { flexible: { min: 8 } }),

@@ -1,6 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { WireEvent } from '../../shared/events/cluster-event.ts';
 import { formatEvent, withDetails } from '../../shared/events/format-event.ts';
+import {
+  collapseElections,
+  formatRepeats,
+  type Repeated,
+} from '../../shared/events/repeated-elections.ts';
 import { formatTimeOfDay, formatTtl } from '../../shared/text/quantity.ts';
 import type { Column } from './table.ts';
 import { textColumn } from './table.ts';
@@ -26,14 +31,24 @@ export function toEventRow(event: mokv.v1.ClusterEvent): EventRow {
  * Returns the event table's columns. Piped output uses the event text as sent by the server, which is stable across
  * versions.
  */
-export function eventColumns(isTerminal: boolean): readonly Column<EventRow>[] {
-  const stableText = ({ text, cause }: EventRow): string => withDetails(text, [cause]);
+export function eventColumns(isTerminal: boolean): readonly Column<Repeated<EventRow>>[] {
+  const text = (row: Repeated<EventRow>): string =>
+    isTerminal
+      ? formatEvent(row.event) + formatRepeats(row)
+      : withDetails(row.event.text, [row.event.cause]);
   return [
-    textColumn('TIME', 0, ({ timeMs }) => formatTimeOfDay(timeMs)),
-    { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type },
-    textColumn('EVENT', 0, isTerminal ? formatEvent : stableText, { flexible: { min: 30 } }),
-    textColumn('SEEN BY', 1, ({ seenBy }) => seenBy.join(' ')),
+    textColumn('TIME', 0, ({ event }) => formatTimeOfDay(event.timeMs)),
+    textColumn('TYPE', 2, ({ event }) => event.type),
+    textColumn('EVENT', 0, text, { flexible: { min: 30 } }),
+    textColumn('SEEN BY', 1, ({ event }) => event.seenBy.join(' ')),
   ];
+}
+
+/** Merges identical elections. The events and the result are newest first. */
+export function withoutRepeats<Row extends EventRow>(
+  events: readonly Row[],
+): readonly Repeated<Row>[] {
+  return collapseElections(events.toReversed(), ({ seenBy }) => seenBy.join()).toReversed();
 }
 
 /** Formats a duration for use in a sentence, e.g. "0.3 s", "12 s" or "3m20s". */

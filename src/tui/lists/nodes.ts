@@ -165,13 +165,18 @@ function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
   }
 }
 
-/** Returns the columns for `top --once`. The connected node's name is marked with an asterisk. */
+/**
+ * Returns the columns for `top --once`. Piped output marks the connected node with an asterisk, and calls a silent voter
+ * a follower. Scripts may rely on both, but they would mislead a person.
+ */
 export function nodeColumns({
+  isTerminal,
   connectedId,
   commitIndex,
   nowMs,
   charset,
 }: {
+  readonly isTerminal: boolean;
   readonly connectedId: string | undefined;
   readonly commitIndex: number;
   readonly nowMs: number;
@@ -183,9 +188,13 @@ export function nodeColumns({
       'NODE',
       0,
       ({ id, ghost }) =>
-        `${ghost === 'gossip-only' ? `(${id})` : id}${id === connectedId ? '*' : ''}`,
+        `${ghost === 'gossip-only' ? `(${id})` : id}${id === connectedId && !isTerminal ? '*' : ''}`,
     ),
-    textColumn('RAFT', 0, (row) => `${markOf(row, star)} ${roleText(row)}`),
+    textColumn(
+      'RAFT',
+      0,
+      (row) => `${markOf(row, star)} ${(isTerminal ? paneRoleText : roleText)(row)}`,
+    ),
     gossipColumn,
     ...statColumns(commitIndex, nowMs),
     textColumn('', 6.5, problemText, { flexible: { min: 20 } }),

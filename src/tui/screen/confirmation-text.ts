@@ -2,6 +2,7 @@ import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
 import { targetLine } from '../../terminal/target-line.ts';
 import { printable, shortenMiddle, widthOf } from '../../terminal/terminal-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
+import { outageOf } from '../state/staleness.ts';
 import { type Confirmation, type DashboardState, shownOffer } from '../state/state.ts';
 import { clampScroll } from './layout.ts';
 
@@ -47,7 +48,10 @@ export function confirmationText(state: DashboardState, dialog: Confirmation): C
   const isContext = (line: Line): boolean =>
     textOf(line).startsWith('  (...)') || (line.length > 1 && line.at(-1)?.tone === 'normal');
   const kept = preview.length > room ? preview.filter((line) => !isContext(line)) : preview;
-  const lines = kept.flatMap((line) => wrapSpans(line, area));
+  const outage = outageOf(state)
+    ? [plain('The cluster is unavailable: this will wait or fail.', 'bad')]
+    : [];
+  const lines = [...outage, ...kept].flatMap((line) => wrapSpans(line, area));
   const page = lines.length > room ? room - 1 : room;
   const from = clampScroll(dialog.scroll, lines.length, page);
   const position = `lines ${from + 1}-${from + page} of ${lines.length}: Up and Down scroll`;

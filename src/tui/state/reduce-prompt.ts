@@ -1,10 +1,24 @@
 import { type Editor, newEditor } from '../../terminal/editor/editor-state.ts';
 import type { Reducers } from './actions.ts';
-import { type DashboardState, type Prompt, type Purpose, withList, withUi } from './state.ts';
+import {
+  type DashboardState,
+  type Prompt,
+  type Purpose,
+  type ValuePurpose,
+  withList,
+  withNotice,
+  withUi,
+} from './state.ts';
 
 /** Reducers for the input prompt. */
 export const promptReducers = {
-  promptOpened: (state, action) => openPrompt(state, action.purpose, action.text),
+  promptOpened: (state, { purpose, text }) => {
+    const { unsaved } = state.ui;
+    if (unsaved?.purpose.type !== 'value' || !isSameValue(unsaved.purpose, purpose))
+      return openPrompt(state, purpose, text);
+    const notes = ['This is your unsaved text. Esc discards it.'];
+    return openPrompt(state, { ...unsaved.purpose, notes }, unsaved.text);
+  },
   promptEdited: (state, action) => {
     const { prompt } = state.ui;
     return prompt === undefined ? state : editPrompt(state, prompt, action.editor);
@@ -15,7 +29,11 @@ export const promptReducers = {
     const { hint, isRejected = false, marks = prompt.marks } = action;
     return withUi(state, { prompt: { ...prompt, hint, isRejected, marks } });
   },
-  promptAccepted: (state) => withUi(state, { prompt: undefined }),
+  promptAccepted: (state) => {
+    const { prompt, unsaved } = state.ui;
+    const isSent = isSameValue(unsaved?.purpose, prompt?.purpose);
+    return withUi(state, { prompt: undefined, unsaved: isSent ? undefined : unsaved });
+  },
   escapeUndone: (state, { before }) =>
     withUi(state, { ...before, size: state.ui.size, console: state.ui.console }),
   promptClaimed: (state, action) => {
@@ -29,10 +47,34 @@ export const promptReducers = {
 } satisfies Partial<Reducers>;
 
 /** Closes a prompt and restores the previous filter. Called when the user presses Esc. */
-export function withoutPrompt(state: DashboardState, { purpose }: Prompt): DashboardState {
+export function withoutPrompt(state: DashboardState, prompt: Prompt): DashboardState {
+  const { purpose } = prompt;
   const closed = withUi(state, { prompt: undefined });
+  if (purpose.type === 'value') return withUnsaved(closed, { ...prompt, purpose });
   if (purpose.type === 'find') return withSearch(closed, purpose.before);
   return purpose.type === 'filter' ? withFilter(closed, purpose.before) : closed;
+}
+
+/** Keeps the text of a value prompt that was closed, unless it is unchanged since it was loaded or restored. */
+function withUnsaved(
+  state: DashboardState,
+  prompt: Prompt & { readonly purpose: ValuePurpose },
+): DashboardState {
+  const { unsaved } = state.ui;
+  const { purpose, text } = prompt;
+  const isRestored = isSameValue(unsaved?.purpose, purpose);
+  const isStored = text === Buffer.from(purpose.stored ?? '').toString();
+  if (isStored || (isRestored && text === unsaved?.text))
+    return isRestored ? withUi(state, { unsaved: undefined }) : state;
+  return withNotice(
+    withUi(state, { unsaved: prompt }),
+    'info',
+    `not saved: edit ${purpose.key} again to get your text back`,
+  );
+}
+
+function isSameValue(one: Purpose | undefined, other: Purpose | undefined): boolean {
+  return one?.type === 'value' && other?.type === 'value' && one.key === other.key;
 }
 
 /** Sets the current list's filter. A new key search starts at its first match. */

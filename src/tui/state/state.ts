@@ -107,6 +107,8 @@ interface UiState {
    * dialog.
    */
   readonly prompt: Prompt | undefined;
+  /** An edited value that was closed without being saved. It comes back when its key is edited again. */
+  readonly unsaved: Prompt | undefined;
   readonly console: ConsoleState;
   /** A one-line message that replaces the footer for a few seconds. */
   readonly notice: Notice | undefined;
@@ -226,6 +228,8 @@ export type Purpose =
     }
   | { readonly type: 'copy' | 'rename' | 'ttl'; readonly key: string };
 
+export type ValuePurpose = Extract<Purpose, { type: 'value' }>;
+
 export interface ConsoleState {
   readonly rows: readonly ConsoleRow[];
   /** The console command's state. `asking` means that the command is waiting for the user to answer a prompt. */
@@ -334,6 +338,7 @@ export function initialState({
       detail: undefined,
       dialog: undefined,
       prompt: undefined,
+      unsaved: undefined,
       console: {
         rows: [],
         activity: 'idle',

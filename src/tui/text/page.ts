@@ -1,7 +1,8 @@
 import { findingRecord } from '../../client/health/assess.ts';
+import type { Repeated } from '../../shared/events/repeated-elections.ts';
 import { formatCount, formatShare } from '../../shared/text/quantity.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
-import { eventColumns } from '../lists/events.ts';
+import { type EventRow, eventColumns, withoutRepeats } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { nodeColumns } from '../lists/nodes.ts';
 import { tableLines } from '../lists/table.ts';
@@ -30,8 +31,8 @@ export function snapshotText(
     '',
     ...tableLines(
       nodeColumns({
-        // Scripts may rely on this mark, but a person would take it for the leader's.
-        connectedId: isTerminal ? undefined : cluster?.connectedId,
+        isTerminal,
+        connectedId: cluster?.connectedId,
         commitIndex: cluster?.commitIndex ?? 0,
         nowMs: state.nowMs + state.stepMs,
         charset,
@@ -49,7 +50,7 @@ export function snapshotText(
     ...failureLines(state, 'load'),
     '',
     ...tableLines(eventColumns(isTerminal), {
-      rows: shownEvents(state).slice(0, limits.eventsMax),
+      rows: eventRows(state, isTerminal).slice(0, limits.eventsMax),
       width,
       charset,
     }),
@@ -58,6 +59,12 @@ export function snapshotText(
       ? []
       : ['', ...cluster.alarms.map((alarm) => printable(`! ${alarm}`, charset))]),
   ].map((line) => clip(line, width, charset));
+}
+
+/** Newest first. Only a terminal gets one row for identical elections. */
+function eventRows(state: DashboardState, isTerminal: boolean): readonly Repeated<EventRow>[] {
+  const events = shownEvents(state);
+  return isTerminal ? withoutRepeats(events) : events.map((event) => ({ event, repeats: [] }));
 }
 
 function failureLines(

@@ -9,6 +9,7 @@ import {
 } from '../../../test/support/tui/example-dashboard.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
+import { reduce } from '../state/store.ts';
 import { changeLines } from './change-lines.ts';
 import { snapshotRecord, snapshotText } from './page.ts';
 import { statHeader, statLine } from './stat-lines.ts';
@@ -19,6 +20,24 @@ const at = formatTimeOfDay;
 describe('snapshotText', () => {
   it('marks only the leader at a terminal', () => {
     expect(snapshotText(state, 160, true)[3]).toMatch(/^n1 +\* leader/);
+  });
+
+  it('counts identical elections, but only at a terminal', () => {
+    const election = { seenBy: ['n1'], type: 'election', text: 'n1 stands' };
+    const value = [1, 2, 3].map((at) => ({
+      ...election,
+      id: `${at}`,
+      timeMs: state.nowMs + at * 6000,
+    }));
+    const later = reduce(state, {
+      type: 'received',
+      nowMs: state.nowMs,
+      updates: [{ type: 'events', value }],
+    });
+    const rows = (isTerminal: boolean) =>
+      snapshotText(later, 160, isTerminal).filter((line) => line.includes('n1 stands'));
+    expect(rows(true)).toEqual([expect.stringContaining('3 times in 12s')]);
+    expect(rows(false)).toHaveLength(3);
   });
 
   it('shows the cluster on one page', () => {
