@@ -209,9 +209,9 @@ function fail(): never {
   throw new Error('the example has nodes');
 }
 
-/** On a small screen, the Clients view hides the nodes, and the editor can in turn replace that view. */
-function expectedPanes({ ui }: DashboardState): RegExp {
-  return ui.view === 'clients'
-    ? /^[╭┏+#]. (\[1] Nodes|\[9] Clients|Editing).*^[╭┏+#]. Console/ms
-    : /^[╭┏+#]. \[1] Nodes.*^[╭┏+#]. Console/ms;
+/** Only the opening screens always show the nodes. A detail or the editor can replace another view. */
+function expectedPanes({ ui: { view, detail } }: DashboardState): RegExp {
+  const isOpening = (view === 'nodes' || view === 'keys') && detail === undefined;
+  const own = detail === undefined ? `(\\[${views.indexOf(view) + 1}]|Editing)` : '';
+  return new RegExp(`^[╭┏+#]. ${isOpening ? '\\[1] Nodes' : own}.*^[╭┏+#]. Console`, 'ms');
 }
