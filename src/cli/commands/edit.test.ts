@@ -45,6 +45,12 @@ describe('an edit that breaks JSON', () => {
     expect([exit, await stored()]).toEqual([0, '[2]']);
   });
 
+  it('is not quoted with --quiet', async () => {
+    expect((await edit('edit k -q', { typed: '\n' })).stderr).toBe(
+      'Invalid JSON\nEdit again? [Y/n] ',
+    );
+  });
+
   it('is refused in strict mode, and kept', async () => {
     const { exit, stderr } = await edit('edit k --strict', { typed: 'n\n' });
     expect([exit, await stored(), await keptIn(stderr)]).toEqual([2, '[1]', '[2']);

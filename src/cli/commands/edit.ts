@@ -136,8 +136,9 @@ async function editValue(
     const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
     const defect = run.options.validate ? findJsonDefect(before, value) : undefined;
     if (defect === undefined) return value;
-    if (canAsk(run) && (await offer(run, `Invalid JSON: ${escapeLine(defect)}\nEdit again?`)))
-      continue;
+    // The parser's message quotes the value, which --quiet must not show.
+    const detail = run.options.quiet ? '' : `: ${escapeLine(defect)}`;
+    if (canAsk(run) && (await offer(run, `Invalid JSON${detail}\nEdit again?`))) continue;
     const message = `${quoted(key)} is no longer valid JSON`;
     await checkSafety(run, {
       check: 'broken-json',

@@ -90,6 +90,13 @@ it.each([
   ]);
 });
 
+it.each(['---\na: 1', '- a\n- b', '@import a\nb'])('pastes %j as a literal value', (value) => {
+  for (const before of ['set k ', 'set -- k ']) {
+    const [words = []] = wordsOf(splitTyped(pasteCommand(newEditor(before), value).text).commands);
+    expect([words.filter((word) => word === '--'), words.at(-1)]).toEqual([['--'], value]);
+  }
+});
+
 it.each([
   ['', 'set a 1\nset b 2'],
   ['get a; ', 'set a 1\nset b 2'],

@@ -52,7 +52,10 @@ export function pasteCommand(editor: Editor, text: string): Editor {
   if (open === '"') return insertText(editor, pastedText(text).replace(/["\\]/g, '\\$&'));
   const escaped = pastedText(text).replaceAll("'", "'\\''");
   if (open === "'") return insertText(editor, escaped);
-  return insertText(editor, isDocument(before, lines) ? `'${escaped}'` : lines);
+  if (!isDocument(before, lines)) return insertText(editor, lines);
+  // YAML and PEM can start with a dash, which would be a flag even in quotes.
+  const dashes = /^[-@]/.test(escaped) && !/\s--\s/.test(before) ? '-- ' : '';
+  return insertText(editor, `${dashes}'${escaped}'`);
 }
 
 /** Whether the lines start where a command expects an argument, and would not stay within that command. */

@@ -29,7 +29,8 @@ const unfinished =
 /** A character or an Alt key. Other Alt keys stay two key presses, since they may be just that. */
 const key = /^(?:\x1b[\r\x08\x7fbdfy<>[\]OP_]|\r\n|.)/su;
 /** A valid CSI or SS3 sequence that no common key sends. If it arrives in pieces, it was typed. */
-const unlikely = /^\x1b(?:\[[^\d<>?[A-IMO-SZa-e]|O[^\dA-FHP-Sa-e])/;
+const unlikely =
+  /^\x1b(?:\[[^\d<>?[A-IMO-SZa-e]|\[\[[^\dA-E]|\[[\d;]+[^\d;~$^@A-HMP-SZ]|O[^\dA-FHP-Sa-e])/;
 
 /** The start of a sequence, or else Esc or an Alt key and what was typed next. */
 const nothingHeld = {

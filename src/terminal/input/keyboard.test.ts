@@ -110,7 +110,7 @@ it('reports a lone Esc within 60 ms', () => {
   expect(receive('\x1b:\x1bb')).toEqual(['escape', ':', 'alt-b']);
 });
 
-it.each(['[', '[[[', '[2', '[1,2]', ']1', 'OK', 'PUT', '_x', 'b', '\r'])(
+it.each(['[', '[[[', '[[j', '[3j', '[2', '[1,2]', ']1', 'OK', 'PUT', '_x', 'b', '\r'])(
   'delivers %j when it is typed after Esc',
   (text) => {
     const keys = [...text].flatMap((one) => [one, 150]);

@@ -103,6 +103,9 @@ it('shows no values while they are hidden', async () => {
   const at = await undo(await deploy(20), true);
   await at.shows('[ Undo all 7 keys ]');
   await at.press(right);
+  // In production, Confirm is preselected, but one Right must still mean this key.
+  expect(at.terminal.text()).toContain('of app/a?');
+  await at.press(right);
   expect(await at.shows('app/g')).not.toContain('pool');
 });
 

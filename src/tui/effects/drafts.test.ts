@@ -6,6 +6,7 @@ import {
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { reduce } from '../state/store.ts';
 
 const save = '\r\x1b[C\r';
 
@@ -56,6 +57,10 @@ it('brings back a value that was closed unsaved, until it is closed unchanged', 
   await at.press('jj', 'i', '2');
   await at.shows('greeting = the value2');
   await close();
+  const purpose = { type: 'value', key: 'greeting', revision: undefined } as const;
+  expect(
+    reduce(at.store.getState(), { type: 'promptOpened', purpose, text: '' }).ui.prompt,
+  ).toMatchObject({ purpose, text: '' });
   await at.press('i');
   expect(await at.shows('greeting = the value2')).toContain('your unsaved text');
   await close();

@@ -95,7 +95,7 @@ function ConfirmDialog({
       <Box marginTop={1} columnGap={2} flexWrap="wrap" minWidth={width}>
         <Text inverse={choice === 'cancel'}>[ {state.ui.prompt ? 'Back' : 'Cancel'} ]</Text>
         {offers.map(({ change }, at) => (
-          <Text key={at} inverse={choice === 'confirm' && at === offered}>
+          <Text key={at} inverse={choice === 'confirm' && at === Math.max(offered, 0)}>
             [ {change.button ?? change.title.split(' ')[0]} ]
           </Text>
         ))}

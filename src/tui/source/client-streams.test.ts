@@ -24,8 +24,9 @@ beforeEach(() => {
   client = new FakeSourceClient();
   const setup = { clusterName: 'test', isProduction: false, charset: 'unicode' } as const;
   store = createDashboardStore(
-    initialState({ setup, nowMs: Date.now(), intervalMs: 20, writes: 'off', view: 'clients' }),
+    initialState({ setup, nowMs: Date.now(), intervalMs: 20, writes: 'off' }),
   );
+  store.dispatch({ type: 'viewChosen', view: 'clients' });
   ending = new AbortController();
   running = new LiveSource({ client, store, subscriptionsOf }).run(ending.signal);
 });

@@ -19,7 +19,7 @@ export const dialogReducers = {
       dialog: {
         type: 'confirm',
         offers: [{ change, preview }],
-        offered: 0,
+        offered: -1,
         scroll: 0,
         typed: '',
         choice,

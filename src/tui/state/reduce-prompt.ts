@@ -16,6 +16,8 @@ export const promptReducers = {
     const { unsaved } = state.ui;
     if (unsaved?.purpose.type !== 'value' || !isSameValue(unsaved.purpose, purpose))
       return openPrompt(state, purpose, text);
+    // Creating a key must neither become an overwrite, nor show a value that may be hidden now.
+    if (isNewKey(purpose) && !isNewKey(unsaved.purpose)) return openPrompt(state, purpose, text);
     const notes = ['This is your unsaved text. Esc discards it.'];
     return openPrompt(state, { ...unsaved.purpose, notes }, unsaved.text);
   },
@@ -75,6 +77,10 @@ function withUnsaved(
 
 function isSameValue(one: Purpose | undefined, other: Purpose | undefined): boolean {
   return one?.type === 'value' && other?.type === 'value' && one.key === other.key;
+}
+
+function isNewKey(purpose: Purpose): boolean {
+  return purpose.type === 'value' && purpose.revision === undefined;
 }
 
 /** Sets the current list's filter. A new key search starts at its first match. */

@@ -177,7 +177,7 @@ export interface Confirmation {
   readonly type: 'confirm';
   /** The change that the user asked for, and a broader one if there is one. Each has a button. */
   readonly offers: readonly [Offer, ...Offer[]];
-  /** The index of the offer that is shown. */
+  /** The index of the offer that is shown. It is -1, for the first, until the user selects a button. */
   readonly offered: number;
   /** The preview's scroll offset in lines. */
   readonly scroll: number;
@@ -275,7 +275,6 @@ export function initialState({
   intervalMs,
   writes,
   mouse = 'on',
-  view = setup.host === 'dev' ? 'nodes' : 'keys',
   size = defaultSize,
 }: {
   readonly setup: Setup;
@@ -284,7 +283,6 @@ export function initialState({
   readonly intervalMs: number;
   readonly writes: UiState['writes'];
   readonly mouse?: UiState['mouse'];
-  readonly view?: View | undefined;
   readonly size?: UiState['size'];
 }): DashboardState {
   return {
@@ -308,7 +306,7 @@ export function initialState({
     keyDetail: emptyResource,
     diff: emptyResource,
     ui: {
-      view,
+      view: setup.host === 'dev' ? 'nodes' : 'keys',
       size,
       intervalMs,
       writes,

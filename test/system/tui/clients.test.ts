@@ -143,8 +143,9 @@ it("knows a lock's holder, and dates the lock from the handover", async () => {
   const waiting = lock(second, 'deploy');
   const setup = { clusterName: '', isProduction: false, charset: 'unicode' } as const;
   const store = createDashboardStore(
-    initialState({ setup, nowMs: Date.now(), intervalMs: 100, writes: 'off', view: 'locks' }),
+    initialState({ setup, nowMs: Date.now(), intervalMs: 100, writes: 'off' }),
   );
+  store.dispatch({ type: 'viewChosen', view: 'locks' });
   const ending = new AbortController();
   const running = new LiveSource({ client: first, store, subscriptionsOf }).run(ending.signal);
   const locks = (length: number) =>

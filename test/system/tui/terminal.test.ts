@@ -49,9 +49,10 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     { columns, rows } = { columns: 80, rows: 24 },
     nodeFlags = '',
     EDITOR = 'false',
+    flags = '',
   ): Promise<Terminal> {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
-    terminal = await Terminal.start(`${process.execPath} ${nodeFlags} ${binary} top`, {
+    terminal = await Terminal.start(`${process.execPath} ${nodeFlags} ${binary} top ${flags}`, {
       columns,
       rows,
       env: { HOME: home, MOKV_ENDPOINTS: endpoints, CI: 'true', EDITOR },
@@ -69,6 +70,13 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
     if (node === undefined) throw new Error(`${id} is none of ours`);
     return node;
   }
+
+  it('opens at the Changes view with its changes', async () => {
+    await nodes[0].run(['set', 'earlier', '1']);
+    const at = await top(undefined, '', 'false', '--view changes');
+    expect(await at.shows('earlier')).toContain('[6] Changes');
+    await nodes[0].run(['delete', 'earlier']);
+  });
 
   it("shows another client's writes in the live key list", async () => {
     const at = await top();

@@ -110,7 +110,10 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
       orFailure(client.cluster.okToStop(ids, call)),
     ]),
   );
-  for (const { what } of causesOf(assessment)) await printNote(run, what);
+  for (const { what } of causesOf(assessment)) {
+    run.onReport?.({ type: 'warning', message: what });
+    await printNote(run, what);
+  }
   if (atLeader instanceof MokvError) throw atLeader;
   // Use the more pessimistic of two results: the leader's and this client's own assessment. The leader's result is
   // reliable during an election, because the call is retried until there is a leader. The client's assessment includes

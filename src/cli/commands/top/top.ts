@@ -134,7 +134,7 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
   // In text modes, fall back to the endpoint as the cluster name, because scripts parse it from the first line.
   const fallbackName =
     mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
-  return createDashboardStore(
+  const store = createDashboardStore(
     initialState({
       setup: {
         clusterName: shownContext(connection) ?? fallbackName,
@@ -145,11 +145,13 @@ async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<Dashb
       },
       ...readClocks(),
       intervalMs: options.interval,
-      view: options.view,
       mouse: options.mouse === false ? 'off' : 'on',
       writes: options.readOnly ? 'forbidden' : options.write ? 'on' : 'off',
     }),
   );
+  // Choosing a view also starts what it needs, such as the watch of Changes.
+  if (options.view) store.dispatch({ type: 'viewChosen', view: options.view });
+  return store;
 }
 
 interface Dashboard {

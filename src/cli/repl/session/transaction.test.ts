@@ -83,3 +83,9 @@ it('suggests a transaction without the repl command that it needs in a shell', a
     'hint: write it as: multi; set a 1; set b 2; exec',
   );
 });
+
+it('shows all of a value that the transaction deletes', async () => {
+  const value = 'x'.repeat(200);
+  await type(`set tok ${value}`);
+  expect(await type('multi; get tok; delete tok; exec')).toContain(value);
+});

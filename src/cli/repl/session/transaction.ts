@@ -30,6 +30,7 @@ import {
   write,
   writeLines,
 } from '../../framework/output/output.ts';
+import { printValue } from '../../framework/output/value-output.ts';
 import type { KeyOperation } from '../../framework/traits.ts';
 import { resolveKeys } from './in-folder.ts';
 
@@ -172,13 +173,25 @@ async function execute(context: CommandContext, success: readonly KeyOperation[]
   const { show, columns = 80 } = context.stdout;
   const isShown = show !== undefined && context.environment.output === undefined;
   const rows = isShown ? new AlignedRows({ show, columns }, context.signal) : undefined;
+  // The width of a key is at most twice its length.
+  const room =
+    columns - 'delete    '.length - 2 * Math.max(...success.map(({ key }) => key.length));
   for (const [index, result] of results.entries()) {
     const operation = success[index];
     if (operation === undefined) continue;
     if (rows === undefined) await print(context, operation, result);
-    else await rows.add(labelOf(operation), resultCell(operation, result));
+    else if (result.type === 'get' && !fitsInRow(result.value, room)) {
+      // The value must be shown whole, because the transaction may have deleted it.
+      await rows.add(labelOf(operation), '');
+      await rows.flush();
+      await printValue(result.value, {}, context.stdout);
+    } else await rows.add(labelOf(operation), resultCell(operation, result));
   }
   await rows?.flush();
+}
+
+function fitsInRow(value: Uint8Array, cells: number): boolean {
+  return value.length <= cells && /^[ -~]*$/.test(Buffer.from(value).toString());
 }
 
 function labelOf({ type, key }: KeyOperation): Line {
