@@ -33,7 +33,7 @@ export function collapseElections<Event extends TimedEvent>(
   return rows;
 }
 
-/** Does the same for one node's stream: passes on the first election, and then a summary of its repeats each minute. */
+/** Does the same for one node's stream: forwards the first election, and then a summary of its repeats each minute. */
 export class ElectionFilter<Event extends TimedEvent> {
   #last: Event | undefined;
   #held: Event[] = [];

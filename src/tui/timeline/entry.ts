@@ -57,7 +57,7 @@ export interface Election {
   readonly atMs: number | undefined;
   /** How long there was no leader: for the cluster or, without the winner's report, for one node. */
   readonly wait?: { readonly ms: number; readonly node?: string } | undefined;
-  /** What became of the previous leader, unless another entry says so. */
+  /** How the previous leader was lost, unless another entry reports it. */
   readonly stepDown?: Report | undefined;
   readonly unreachable?: string;
 }
