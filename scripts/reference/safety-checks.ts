@@ -24,7 +24,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     'A value such as `{a:1}` looks like JSON whose quotes the shell removed, or JSON in `batch` would lose them',
     '`--` before the value; in `batch`, single quotes',
   ],
-  'broken-json': ['`edit` saves invalid JSON over a JSON object or array', '`--no-validate`'],
+  'broken-json': [
+    '`edit` saves invalid JSON over a JSON object or array. From a shell, it asks only in strict mode',
+    '`--no-validate`',
+  ],
   'leading-slash': [
     '`set /a` in the interactive REPL creates a key although `a` exists',
     '`--` before the key',

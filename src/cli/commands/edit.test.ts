@@ -39,14 +39,14 @@ describe('an edit that breaks JSON', () => {
     return cluster.run(line, { isStderrTty: true, ...options, environment });
   }
 
-  it.each([undefined, 'true'])('can be continued (strict: %s)', async (strict) => {
-    const { exit, stderr } = await edit('edit k', { typed: '\n', environment: { strict } });
+  it('can be continued in strict mode', async () => {
+    const { exit, stderr } = await edit('edit k --strict', { typed: '\n' });
     expect(stderr).toMatch(/^Invalid JSON: .*position 2.*\nEdit again\? \[Y\/n\] $/);
     expect([exit, await stored()]).toEqual([0, '[2]']);
   });
 
   it('is not quoted with --quiet', async () => {
-    expect((await edit('edit k -q', { typed: '\n' })).stderr).toBe(
+    expect((await edit('edit k -q --strict', { typed: '\n' })).stderr).toBe(
       'Invalid JSON\nEdit again? [Y/n] ',
     );
   });
@@ -56,11 +56,14 @@ describe('an edit that breaks JSON', () => {
     expect([exit, await stored(), await keptIn(stderr)]).toEqual([2, '[1]', '[2']);
   });
 
-  it('is saved with a warning without a terminal', async () => {
-    const { exit, stderr } = await edit('edit k');
-    expect(stderr).toContain('"k" is no longer valid JSON [broken-json]');
-    expect([exit, await stored()]).toEqual([0, '[2']);
-  });
+  it.each<CommandRun>([{}, { stdin: 'terminal' }])(
+    'is saved with a warning from a shell: %j',
+    async (options) => {
+      const { exit, stderr } = await edit('edit k', options);
+      expect(stderr).toContain('"k" is no longer valid JSON [broken-json]');
+      expect([exit, await stored()]).toEqual([0, '[2']);
+    },
+  );
 
   it.each([
     ['edit k --no-validate', '[1]'],
@@ -76,7 +79,7 @@ describe('an edit that breaks JSON', () => {
     const started = ({ stderr }: { readonly stderr: typeof output }) => {
       output = stderr;
     };
-    const running = edit('edit k', { stdin: 'terminal', signal: ending.signal, started });
+    const running = edit('edit k --strict', { stdin: 'terminal', signal: ending.signal, started });
     await expect.poll(() => output.text).toContain('Edit again?');
     ending.abort('SIGHUP');
     const { exit, stderr } = await running;

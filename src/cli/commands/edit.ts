@@ -22,6 +22,7 @@ import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
+import { isStrict } from '../framework/environment.ts';
 import {
   formatStderrMessage,
   formatWriteResult,
@@ -33,7 +34,7 @@ import {
 } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { asMokvError } from '../framework/report-error.ts';
-import { canAsk, checkSafety, isLiteral } from '../framework/safety.ts';
+import { canAsk, checkSafety, isLiteral, warnOrRefuse } from '../framework/safety.ts';
 
 const flags = [flag('--no-validate', 'save a JSON value even if it is no longer valid'), noteFlag];
 
@@ -122,13 +123,17 @@ async function withCopy<Result>(
   }
 }
 
-/** Runs the editor until a JSON value is valid again, or the user accepts it as it is. */
+/**
+ * Runs the editor until a JSON value is valid again, or the user accepts it as it is. From a shell, invalid JSON only
+ * gets a warning unless strict mode is on, because the editor may be a script that has inherited the terminal.
+ */
 async function editValue(
   run: Run<typeof flags>,
   key: string,
   before: Uint8Array,
   path: string,
 ): Promise<Uint8Array> {
+  const asks = run.folder?.isTyped || run.ask !== undefined || isStrict(run.environment);
   for (;;) {
     await editFile(run, path);
     const { bytes } = await readSmallFile(path);
@@ -138,9 +143,9 @@ async function editValue(
     if (defect === undefined) return value;
     // The parser's message quotes the value, which --quiet must not show.
     const detail = run.options.quiet ? '' : `: ${escapeLine(defect)}`;
-    if (canAsk(run) && (await offer(run, `Invalid JSON${detail}\nEdit again?`))) continue;
+    if (asks && canAsk(run) && (await offer(run, `Invalid JSON${detail}\nEdit again?`))) continue;
     const message = `${quoted(key)} is no longer valid JSON`;
-    await checkSafety(run, {
+    await (asks ? checkSafety : warnOrRefuse)(run, {
       check: 'broken-json',
       message,
       hint: 'if you mean it, add --no-validate',
