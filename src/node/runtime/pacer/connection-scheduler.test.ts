@@ -39,3 +39,18 @@ it('leaves as much time to accepts as to steps', async () => {
   }
   expect(counts).toEqual([10, 20, 20, 20, 20, 20, 20, 25]);
 });
+
+it('serves connections before earlier handshakes, and splits the time between them', async () => {
+  const clock = { ms: 0 };
+  const scheduler = new ConnectionScheduler(() => clock.ms);
+  let order = '';
+  const step = (letter: string) => () => {
+    order += letter;
+    clock.ms += 1;
+  };
+  for (let count = 0; count < 18; count += 1) scheduler.handshakeLater(step('h'));
+  expect(scheduler.mayStep()).toBe(true);
+  for (let count = 0; count < 12; count += 1) scheduler.later(step('c'));
+  while (order.length < 30) await nextTurn();
+  expect(order.match(/.{10}/g)).toEqual(['ccccchhhhh', 'ccccchhhhh', 'cchhhhhhhh']);
+});

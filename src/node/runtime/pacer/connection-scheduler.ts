@@ -13,10 +13,14 @@ const limits = {
 /**
  * Spreads work from many connections across event loop ticks, in FIFO order. Node runs no timers until it has served
  * every ready connection, so a burst from many clients would otherwise delay the leader's heartbeats.
+ *
+ * Handshakes have their own queue, so that a lease renewal never waits behind a reconnect storm. When both queues have
+ * work, each gets half of the time, because the reconnecting clients have leases to renew too.
  */
 export class ConnectionScheduler {
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
+  readonly #handshakes: (() => void)[] = [];
   /** When the first callback (step) ran in the current event loop tick. */
   #firstStepMs: number | undefined;
   /** When the most recent queued step finished. */
@@ -31,12 +35,17 @@ export class ConnectionScheduler {
   /** Whether a connection's work may run immediately. If not, queue it with `later`. */
   mayStep(): boolean {
     this.#schedule();
-    return this.#waiting.length === 0 && !this.#hasAccepted && this.#hasTime();
+    return this.#waiting.length === 0 && !this.#hasAccepted && this.#usedMs() < limits.sliceMs;
   }
 
   later(step: () => void): void {
     this.#schedule();
     this.#waiting.push(step);
+  }
+
+  handshakeLater(step: () => void): void {
+    this.#schedule();
+    this.#handshakes.push(step);
   }
 
   /**
@@ -49,10 +58,10 @@ export class ConnectionScheduler {
     this.#hasAccepted = true;
   }
 
-  #hasTime(): boolean {
+  #usedMs(): number {
     const nowMs = this.#now();
     this.#firstStepMs ??= nowMs;
-    return nowMs - this.#firstStepMs < limits.sliceMs;
+    return nowMs - this.#firstStepMs;
   }
 
   #schedule(): void {
@@ -65,17 +74,20 @@ export class ConnectionScheduler {
     this.#firstStepMs = undefined;
     this.#hasAccepted = false;
     this.#isScheduled = false;
-    if (this.#waiting.length === 0) return;
+    const queued = this.#waiting.length + this.#handshakes.length;
+    if (queued === 0) return;
     // Schedule each step with its own `setImmediate`. Node drains microtasks between them, so a step's promise
     // callbacks also count against the time budget.
-    const steps = yieldsToAccepts ? 0 : Math.min(this.#waiting.length, limits.stepsMax);
+    const steps = yieldsToAccepts ? 0 : Math.min(queued, limits.stepsMax);
     for (let step = 0; step < steps; step += 1) setImmediate(this.#runStepIfTime);
     this.#schedule();
   };
 
   readonly #runStepIfTime = (): void => {
-    if (!this.#hasTime()) return;
-    this.#waiting.shift()?.();
+    const usedMs = this.#usedMs();
+    if (usedMs >= limits.sliceMs) return;
+    const handshake = usedMs >= limits.sliceMs / 2 ? this.#handshakes.shift() : undefined;
+    (handshake ?? this.#waiting.shift() ?? this.#handshakes.shift())?.();
     this.#lastStepMs = this.#now();
   };
 }

@@ -7,6 +7,8 @@ import {
   type Server,
   type Socket,
 } from 'node:net';
+import { Duplex } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createServer as createTlsServer } from 'node:tls';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -189,6 +191,31 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
 });
 
 describe('Http2Socket', () => {
+  it('serves up to 4 KiB of small writes in one turn', async () => {
+    const socket = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
+    const turns: (() => void)[] = [];
+    const opened: ServerStream[] = [];
+    new Http2Socket(
+      socket as Socket,
+      { mayStep: () => false, later: (step) => turns.push(step) },
+      {
+        opened: (stream) => opened.push(stream),
+        unrequestedBytesMax: () => 2 ** 24,
+        settingsReceived: () => {},
+      },
+    );
+    const filler = frame(0xff, 0, 0, Buffer.alloc(4096));
+    const chunks = [greeting, requestHeaders(1), requestHeaders(3), filler, requestHeaders(5)];
+    for (const chunk of chunks) socket.push(chunk);
+    for (const requests of [2, 3]) {
+      await nextTurn();
+      expect(turns).toHaveLength(1);
+      turns.pop()?.();
+      expect(opened).toHaveLength(requests);
+    }
+    socket.destroy();
+  });
+
   it('stops reading from a client that does not read its ping ACKs', async () => {
     const echo = new Echo();
     const server = createServer(echo.accept);

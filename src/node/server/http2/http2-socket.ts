@@ -10,6 +10,11 @@ const limits = {
    * sending requests.
    */
   unsentBytesMax: 256 * 1024,
+  /**
+   * A connection that waits for its turn keeps reading up to this much. Otherwise each small write, such as a client's
+   * retry, would wait for a turn of its own, and the connection would fall further and further behind.
+   */
+  waitingBytesMax: 4096,
   /** How long the client may take to close its side after the last frame. */
   lingerMs: 1000,
   /**
@@ -55,6 +60,8 @@ export class Http2Socket {
   #lingerTimer: NodeJS.Timeout | undefined;
   #unackedPings = 0;
   #isEnding = false;
+  /** Input that waits for the connection's turn. */
+  #waiting: { readonly chunks: Buffer[]; bytes: number } | undefined;
   /** The `ackedPings` count at which the current liveness probe succeeds; undefined if none is in progress. */
   #probeGoal: number | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
@@ -72,7 +79,7 @@ export class Http2Socket {
     });
     socket.on('data', (received: Buffer) => {
       const chunk = unshared(received);
-      if (scheduler.mayStep()) this.#receive(chunk);
+      if (this.#waiting === undefined && scheduler.mayStep()) this.#receive(chunk);
       else this.#receiveLater(chunk, scheduler);
     });
     socket.on('drain', () => this.#onDrain());
@@ -166,12 +173,19 @@ export class Http2Socket {
   }
 
   #receiveLater(chunk: Buffer, scheduler: ConnectionScheduler): void {
-    const socket = this.#socket.pause();
-    scheduler.later(() => {
-      if (socket.destroyed) return;
-      this.#receive(chunk);
-      if (socket.writableLength <= limits.unsentBytesMax) socket.resume();
-    });
+    if (this.#waiting === undefined) scheduler.later(() => this.#receiveWaiting());
+    this.#waiting ??= { chunks: [], bytes: 0 };
+    this.#waiting.chunks.push(chunk);
+    this.#waiting.bytes += chunk.length;
+    if (this.#waiting.bytes >= limits.waitingBytesMax) this.#socket.pause();
+  }
+
+  #receiveWaiting(): void {
+    const socket = this.#socket;
+    const chunks = this.#waiting?.chunks ?? [];
+    this.#waiting = undefined;
+    for (const chunk of chunks) if (!socket.destroyed) this.#receive(chunk);
+    if (socket.writableLength <= limits.unsentBytesMax) socket.resume();
   }
 
   #endIfFinished(): void {

@@ -5,7 +5,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function storm() {
-  const queue = new HandshakeQueue({ later: setImmediate });
+  const queue = new HandshakeQueue({ handshakeLater: setImmediate });
   const started: number[] = [];
   const all = Array.from({ length: 200 }, (_, at) => ({ start: () => started.push(at) }));
   for (const handshake of all) queue.add(handshake);

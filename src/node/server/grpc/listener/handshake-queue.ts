@@ -20,11 +20,11 @@ export interface Handshake {
 export class HandshakeQueue {
   readonly #waiting: Handshake[] = [];
   readonly #inFlight = new Map<Handshake, NodeJS.Timeout>();
-  readonly #scheduler: Pick<ConnectionScheduler, 'later'>;
+  readonly #scheduler: Pick<ConnectionScheduler, 'handshakeLater'>;
   /** Number of scheduled tasks that will each start a handshake but have not run yet. */
   #scheduled = 0;
 
-  constructor(scheduler: Pick<ConnectionScheduler, 'later'>) {
+  constructor(scheduler: Pick<ConnectionScheduler, 'handshakeLater'>) {
     this.#scheduler = scheduler;
   }
 
@@ -45,7 +45,7 @@ export class HandshakeQueue {
     if (this.#scheduled >= Math.min(this.#waiting.length, limits.inFlightMax - this.#inFlight.size))
       return;
     this.#scheduled += 1;
-    this.#scheduler.later(() => this.#startNewest());
+    this.#scheduler.handshakeLater(() => this.#startNewest());
   }
 
   #startNewest(): void {
