@@ -171,7 +171,7 @@ async function keepAlive(
   stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
 ): Promise<void> {
   const ended = Promise.withResolvers<void>();
-  const renewals = new SharedRenewals((id) => renew(context, call, id));
+  const renewals = new SharedRenewals((id) => renew(context, call, id), context.node.pacer.now);
   const respondToAll = async (): Promise<void> => {
     let responded = Promise.resolve();
     let count = 0;

@@ -3,8 +3,34 @@ import { SharedRenewals } from './shared-renewals.ts';
 
 it('coalesces requests into a renewal that starts after them', async () => {
   let count = 0;
-  const renewals = new SharedRenewals(async () => ++count);
+  const renewals = new SharedRenewals(
+    async () => ++count,
+    () => 0,
+  );
   const answers = [7n, 7n, 8n, 7n, 7n].map((id) => renewals.renew(id));
   expect(await Promise.all(answers)).toEqual([1, 3, 2, 3, 3]);
   expect(await renewals.renew(7n)).toBe(4);
 });
+
+it.each([
+  { ttl: 30, tookMs: 299, retry: 30, renewed: 2 },
+  { ttl: 30, tookMs: 600, retry: 29, renewed: 1 },
+  { ttl: 30, tookMs: 4001, retry: 25, renewed: 1 },
+  { ttl: 30, tookMs: 15_000, retry: 30, renewed: 2 },
+  { ttl: 2, tookMs: 600, retry: 2, renewed: 2 },
+  { ttl: 0, tookMs: 600, retry: 0, renewed: 2 },
+])(
+  'reports $retry s to the retries of a $ttl s renewal that took $tookMs ms',
+  async ({ ttl, tookMs, retry, renewed }) => {
+    let nowMs = 0;
+    let count = 0;
+    const renew = async () => {
+      count += 1;
+      return ttl;
+    };
+    const renewals = new SharedRenewals(renew, () => nowMs);
+    const answers = [7n, 7n, 7n].map((id) => renewals.renew(id));
+    nowMs += tookMs;
+    expect([await Promise.all(answers), count]).toEqual([[ttl, retry, retry], renewed]);
+  },
+);
