@@ -152,7 +152,7 @@ export class Forwarding implements LeaderCalls {
       const ending = await this.#attempt(call);
       if (ending.type !== 'failure' || !isNotLeaderFailure(ending)) return ending;
       if (performance.now() >= giveUpMs) return ending;
-      await this.#waitBeforeRetry();
+      await this.#waitBeforeRetry(call, giveUpMs);
       if (call.isCancelled() || this.#isClosed) return ending;
     }
   }
@@ -182,17 +182,19 @@ export class Forwarding implements LeaderCalls {
   }
 
   /**
-   * Waits before a retry. All waiting calls share one timer and resume through the scheduler, because retrying
-   * thousands at the same time would delay the election.
+   * Pauses before a retry, and for as long as there is no leader. All waiting calls share one timer and resume through
+   * the scheduler, because retrying thousands at the same time would delay the election.
    */
-  async #waitBeforeRetry(): Promise<void> {
-    this.#pause ??= delay(leaderWait.pauseMs).then(() => {
-      this.#pause = undefined;
-    });
-    await this.#pause;
-    await new Promise<void>((resolve) =>
-      this.#options.node.pacer.connectionScheduler.later(resolve),
-    );
+  async #waitBeforeRetry(call: ForwardedCall, giveUpMs: number): Promise<void> {
+    const { node } = this.#options;
+    do {
+      this.#pause ??= delay(leaderWait.pauseMs).then(() => {
+        this.#pause = undefined;
+      });
+      await this.#pause;
+      if (call.isCancelled() || this.#isClosed) return;
+    } while (node.leader === undefined && performance.now() < giveUpMs);
+    await new Promise<void>((resolve) => node.pacer.connectionScheduler.later(resolve));
   }
 }
 
