@@ -40,6 +40,9 @@ const limits = {
    * this many bytes in total.
    */
   overtakingBytesMax: 64 * 1024,
+  /** A batch of this many commands or bytes already costs more than its entry, so it is not held (batch-hold.ts). */
+  heldCommandsMax: 64,
+  heldBytesMax: 64 * 1024,
   /** Maximum commands waiting to be proposed. Additional commands are rejected. */
   waitingMax: 65_536,
 } as const;
@@ -84,6 +87,15 @@ export class Proposals {
 
   get hasWaiting(): boolean {
     return this.#waiting.length > 0;
+  }
+
+  /** Whether the queued commands are a small batch that can wait briefly for more. Lease renewals cannot. */
+  get mayHold(): boolean {
+    return (
+      this.#waiting.length < limits.heldCommandsMax &&
+      this.#waitingBytes < limits.heldBytesMax &&
+      this.#waiting.every(({ command }) => command.type !== 'keepLease')
+    );
   }
 
   /** Whether any caller is waiting for a result. */

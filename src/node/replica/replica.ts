@@ -1,5 +1,4 @@
 import type { Command, CommandOutcome } from '../kv/commands/command.ts';
-import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import { Store } from '../kv/store.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
@@ -15,10 +14,10 @@ import { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
 import type { Pacer } from '../runtime/pacer/pacer.ts';
 import { Applier } from './applier.ts';
-import { CommandFormats, hasBatch } from './command-formats.ts';
+import { Batcher } from './batcher.ts';
+import { hasBatch } from './command-formats.ts';
 import { DelayedSends } from './delayed-sends.ts';
-import { BatchClock, ElapsedTime, Expiry, waitsForExpiry } from './expiry.ts';
-import { LargeWrites } from './large-writes.ts';
+import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
 import { LeaderClock } from './leader-clock.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 import { nodeStoppingError, Proposals } from './proposals.ts';
@@ -58,14 +57,13 @@ export class Replica {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals: Proposals;
-  readonly #largeWrites: LargeWrites;
+  readonly #batcher: Batcher;
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
   readonly #clock = new BatchClock();
   readonly #leaderClock = new LeaderClock();
   readonly #elapsed = new ElapsedTime();
   readonly #snapshots: Snapshots;
-  readonly #formats: CommandFormats;
   readonly #applier: Applier;
   readonly #delayedSends: DelayedSends;
   #inbox: RaftMessage[] = [];
@@ -80,12 +78,16 @@ export class Replica {
     this.#raft = raft;
     this.#ports = ports;
     this.#proposals = new Proposals(memory.floors.calls);
-    this.#largeWrites = new LargeWrites(ports.pacer);
     this.#delayedSends = new DelayedSends(raft, ports, this.#iterate);
-    this.#formats = new CommandFormats(
+    this.#batcher = new Batcher({
+      id,
       raft,
-      (server) => server === id || ports.readsBatches(server),
-    );
+      ports,
+      replica: this,
+      proposals: this.#proposals,
+      elapsed: this.#elapsed,
+      wake: () => this.#wake(),
+    });
     this.views = new PinnedViews({
       pool: memory,
       // `PinnedViews` measures the data that readers still reference but this store no longer contains. While the store
@@ -132,6 +134,11 @@ export class Replica {
   /** The current leader (possibly this node), or undefined if unknown. */
   get leader(): Leader | undefined {
     return this.#raft.leader;
+  }
+
+  /** Whether this node is the leader and has applied the entries of all earlier leaders. */
+  get isCaughtUpLeader(): boolean {
+    return this.#raft.isLeader && this.#appliedTerm === this.term;
   }
 
   get freshness(): LocalFreshness {
@@ -381,6 +388,7 @@ export class Replica {
       this.#raft.readIndex(readId, now);
     }
     this.#pump();
+    this.#batcher.checkCommit(now);
   }
 
   /**
@@ -396,48 +404,11 @@ export class Replica {
     // Also pause the lease clock while applying entries is blocked because snapshots or backups pin too much memory.
     // Leases cannot be renewed then either, since a client waits for each renewal to complete before sending the next.
     if (this.views.isBlocking) this.#elapsed.onLogged(this.elapsedMs);
-    if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
-    const format = this.#formats.choose();
+    if (!this.#proposals.hasWaiting) return;
+    if (this.#raft.isLeader && (this.#isWriting || this.#batcher.isHolding(now))) return;
     const wallMs = this.#ports.wallClock();
     const timeMs = this.#timeAt(wallMs);
-    const batches = this.#nextBatches(format, timeMs, now);
-    for (const [position, waiting] of batches.entries()) {
-      const commands = waiting.map(({ command }) => command);
-      const { elapsedMs } = this;
-      const aheadMs = timeMs - wallMs;
-      const data = encodeCommands(format, commands, timeMs, { elapsedMs, aheadMs });
-      const result = this.#raft.propose([data], now);
-      if (result.type !== 'proposed') {
-        this.#proposals.rejectWithQueued(batches.slice(position).flat(), result);
-        return;
-      }
-      this.#elapsed.onLogged(elapsedMs);
-      this.#proposals.onProposed(result, waiting);
-      this.#largeWrites.onProposed(result.index, waiting, now);
-    }
-  }
-
-  #nextBatches(
-    format: CommandFormat,
-    timeMs: number,
-    now: number,
-  ): ReturnType<Proposals['takeBatches']> {
-    const { isLeader, clusterVersion, raisesVersionAlone, logCapacity } = this.#raft;
-    if (isLeader && this.#proposals.needsVersionAbove(clusterVersion)) {
-      // A waiting command needs a higher cluster version. A single-node cluster defers its version upgrade until its
-      // first write, so propose an empty batch to trigger the upgrade.
-      if (raisesVersionAlone) return [[]];
-      this.#proposals.rejectUnsupported(clusterVersion, this.#raft.status(now).versionHolders);
-    }
-    const allowance = this.#largeWrites.allowance(
-      isLeader ? logCapacity : 'ample',
-      now,
-      isLeader && this.views.isNearLimit,
-    );
-    const isRestoring = this.#proposals.isFinishingRestore && this.summary.stagedBytes > 0;
-    const isCurrent = this.#appliedTerm === this.term && !isRestoring;
-    const mustWait = isLeader ? waitsForExpiry(this.store, timeMs, isCurrent) : undefined;
-    return this.#proposals.takeBatches(format, allowance, mustWait);
+    this.#batcher.propose(timeMs, timeMs - wallMs, now);
   }
 
   /**
@@ -517,6 +488,7 @@ export class Replica {
         this.#isWriting = false;
         this.#ports.observer.writeDurable(now - started, write.entries.length);
         this.#raft.written(write.sequence, now);
+        this.#batcher.onWritten(now);
         this.#runIteration();
       });
     });
@@ -524,14 +496,12 @@ export class Replica {
 
   #onApplied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
     this.#appliedTerm = entry.term;
-    this.#formats.onApplied(entry);
+    this.#batcher.onApplied(entry);
     this.#proposals.onApplied(entry.index, entry.term, outcomes);
     if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
     this.#leaderClock.onApplied(entry, timeMs);
     this.#snapshots.onApplied(entry);
     this.views.applied(entry.data.length);
-    const pauseMs = this.#largeWrites.onApplied(entry.index, this.#ports.now());
-    if (pauseMs !== undefined) this.#ports.later(pauseMs, () => this.#wake());
   }
 
   #onRestored(meta: SnapshotMeta): void {
