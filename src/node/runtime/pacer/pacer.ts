@@ -11,10 +11,7 @@ export const pacing = {
    * on each node.
    */
   bulkBytesMax: 256 * 1024,
-  /**
-   * Maximum keys that a bulk operation writes per log entry. With 1,024, an import in `npm run bench:steady` takes up
-   * to 25% less time, but a concurrent client's p99 latency doubles.
-   */
+  /** Keys that a bulk operation normally writes per log entry. Other clients' requests wait while it is applied. */
   bulkKeysMax: 256,
 } as const;
 

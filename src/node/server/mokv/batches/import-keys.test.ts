@@ -7,6 +7,7 @@ import { keysService } from '../../../../api/services.ts';
 import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
+import { StoreService } from '../../store/store-service.ts';
 
 const policy = `p, root, *, produce
 p, writer, app/*, produce
@@ -48,7 +49,13 @@ describe('Import', () => {
     expect(sets?.outcomes).toEqual({ ok: 2, refused: 0, failed: 0 });
   });
 
-  it('splits a large import into batches of at most 256 keys', async () => {
+  it.each([
+    { size: 512, pendingWrites: 255 },
+    { size: 256, pendingWrites: 256 },
+  ])('writes $size keys at a time beside $pendingWrites other writes', async (beside) => {
+    const others = vi.spyOn(StoreService.prototype, 'pendingWrites', 'get');
+    others.mockReturnValue(beside.pendingWrites);
+    onTestFinished(() => others.mockRestore());
     // Advance the clock so that the pacer no longer counts calls from other tests.
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
     onTestFinished(() => clock.mockRestore());
@@ -66,7 +73,7 @@ describe('Import', () => {
     }));
     const { response } = await importAll(requests);
     expect(response).toMatchObject({ written: 3500 });
-    expect(most).toBe(256);
+    expect(most).toBe(beside.size);
   });
 
   it('skips existing keys with if_absent', async () => {

@@ -20,6 +20,8 @@ import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
 const limits = {
+  /** Batch size while few other writes are in flight (docs/internals/decisions.md, "Bulk work yields"). */
+  aloneKeysMax: 512,
   /** Memory limit for the new keys tracked by a dry run. */
   newKeysBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -116,7 +118,15 @@ class KeyImport {
     if (this.#ifAbsent) write.condition = { absent: true };
     this.#batch.push(write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
+    return this.#batch.length >= this.#keysMax || this.#batchBytes >= pacing.bulkBytesMax;
+  }
+
+  /** Concurrent imports already share log entries, and larger batches would only use up `writes-per-user-max`. */
+  get #keysMax(): number {
+    const isAlone =
+      this.#call.leaderCalls === undefined &&
+      this.#context.store.pendingWrites < pacing.bulkKeysMax;
+    return isAlone ? limits.aloneKeysMax : pacing.bulkKeysMax;
   }
 
   /** Copies pending values out of a large request message, so that they do not keep it in memory. */
