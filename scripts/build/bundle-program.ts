@@ -55,7 +55,8 @@ export async function bundleCommands(dir: string): Promise<RolldownOutput> {
   const bundle = await rolldown({ ...input, input: 'src/cli/process-host.ts', plugins });
   return bundle.write({
     dir,
-    minify: { mangle: { keepNames: true } },
+    // V8 keeps the source in memory, at two bytes per character if any character is beyond Latin-1.
+    minify: { mangle: { keepNames: true }, codegen: { asciiOnly: true } },
     comments: false,
     format: 'cjs',
     strict: true,
