@@ -54,3 +54,22 @@ it('serves connections before earlier handshakes, and splits the time between th
   while (order.length < 30) await nextTurn();
   expect(order.match(/.{10}/g)).toEqual(['ccccchhhhh', 'ccccchhhhh', 'cchhhhhhhh']);
 });
+
+it.each([
+  ['take no time', 0],
+  ['overrun the slice', 30],
+])('starts a handshake in each tick beside endless steps that %s', async (_, stepMs) => {
+  const clock = { ms: 0 };
+  const scheduler = new ConnectionScheduler(() => clock.ms);
+  let handshakes = 0;
+  const step = (): void => {
+    clock.ms += stepMs;
+    if (handshakes < 3) scheduler.later(step);
+  };
+  for (let count = 0; count < 4; count += 1) scheduler.later(step);
+  for (let count = 0; count < 3; count += 1) scheduler.handshakeLater(() => handshakes++);
+  for (let turn = 0; turn < 4; turn += 1) await nextTurn();
+  const started = handshakes;
+  handshakes = 3;
+  expect(started).toBe(3);
+});

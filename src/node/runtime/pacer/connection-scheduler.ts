@@ -74,20 +74,27 @@ export class ConnectionScheduler {
     this.#firstStepMs = undefined;
     this.#hasAccepted = false;
     this.#isScheduled = false;
-    const queued = this.#waiting.length + this.#handshakes.length;
-    if (queued === 0) return;
-    // Schedule each step with its own `setImmediate`. Node drains microtasks between them, so a step's promise
-    // callbacks also count against the time budget.
-    const steps = yieldsToAccepts ? 0 : Math.min(queued, limits.stepsMax);
-    for (let step = 0; step < steps; step += 1) setImmediate(this.#runStepIfTime);
+    if (this.#waiting.length + this.#handshakes.length === 0) return;
+    if (!yieldsToAccepts) this.#scheduleSteps();
     this.#schedule();
   };
 
-  readonly #runStepIfTime = (): void => {
-    const usedMs = this.#usedMs();
-    if (usedMs >= limits.sliceMs) return;
-    const handshake = usedMs >= limits.sliceMs / 2 ? this.#handshakes.shift() : undefined;
-    (handshake ?? this.#waiting.shift() ?? this.#handshakes.shift())?.();
+  /**
+   * Schedules each step with its own `setImmediate`. Node drains microtasks between them, so a step's promise callbacks
+   * also count against the time budget.
+   */
+  #scheduleSteps(): void {
+    const steps = Math.min(this.#waiting.length, limits.stepsMax);
+    const stepsMs = this.#handshakes.length === 0 ? limits.sliceMs : limits.sliceMs / 2;
+    for (let step = 0; step < steps; step += 1) setImmediate(this.#run, this.#waiting, stepsMs);
+    // One handshake always runs, so that busy connections cannot keep out new ones.
+    for (let step = 0; step < this.#handshakes.length; step += 1)
+      setImmediate(this.#run, this.#handshakes, step === 0 ? Infinity : limits.sliceMs);
+  }
+
+  readonly #run = (queue: (() => void)[], budgetMs: number): void => {
+    if (this.#usedMs() >= budgetMs) return;
+    queue.shift()?.();
     this.#lastStepMs = this.#now();
   };
 }

@@ -191,7 +191,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
 });
 
 describe('Http2Socket', () => {
-  it('serves up to 4 KiB of small writes in one turn', async () => {
+  it('serves up to 4 KiB of small writes in one turn, and the rest when the client closes', async () => {
     const socket = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
     const turns: (() => void)[] = [];
     const opened: ServerStream[] = [];
@@ -213,6 +213,10 @@ describe('Http2Socket', () => {
       turns.pop()?.();
       expect(opened).toHaveLength(requests);
     }
+    socket.push(requestHeaders(7));
+    socket.push(null);
+    await once(socket, 'end');
+    expect(opened).toHaveLength(4);
     socket.destroy();
   });
 

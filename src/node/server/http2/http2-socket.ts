@@ -82,6 +82,8 @@ export class Http2Socket {
       if (this.#waiting === undefined && scheduler.mayStep()) this.#receive(chunk);
       else this.#receiveLater(chunk, scheduler);
     });
+    // Serve a client's last requests before the socket closes.
+    socket.on('end', () => this.#receiveWaiting());
     socket.on('drain', () => this.#onDrain());
     socket.on('close', () => {
       if (scheduler.mayStep()) this.#onClose();
