@@ -203,6 +203,11 @@ function checkRetainedDeletions(node: LocalNode, command: Command): MokvError | 
 
 const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';
 
+/** Whether a write was rejected only because too many others were in flight. */
+export function isWriteLimitError(error: unknown): boolean {
+  return error instanceof MokvError && error.hint === tryLater;
+}
+
 function writeTimeoutError(): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',

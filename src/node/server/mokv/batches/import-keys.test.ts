@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '../../../../../test/support/poll.ts';
 import { isLongRun } from '../../../../../test/support/run-length.ts';
 import { sendAll } from '../../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../../test/support/server/test-server.ts';
@@ -75,6 +76,27 @@ describe('Import', () => {
     expect(response).toMatchObject({ written: 3500 });
     expect(most).toBe(beside.size);
   });
+
+  it('waits for its turn if concurrent imports reach writes-per-user-max', async () => {
+    await server.stop();
+    server = await TestServer.start({ policy, limits: { writesPerUserMax: 1024 } });
+    const diskFree = Promise.withResolvers<void>();
+    server.node.proposal = (command) => diskFree.promise.then(() => server.node.apply(command));
+    const keysOf = (part: string) => Array.from({ length: 600 }, (_, at) => `${part}/${at}`);
+    const imports = [...'abcd'].map((part) => importAll([{ items: keysOf(part).map(item) }]));
+    await until('the limit', () => server.node.commands.length === 1024 || undefined);
+    await until('a rejected batch', () => rejectedSets() > 0 || undefined);
+    diskFree.resolve();
+    for (const { response } of await Promise.all(imports)) expect(response?.written).toBe(600);
+    const written = server.node.commands.map((command) => ('key' in command ? command.key : ''));
+    for (const part of 'abcd')
+      expect(written.filter((key) => key.startsWith(part))).toEqual(keysOf(part));
+  });
+
+  function rejectedSets(): number {
+    const { outcomes } = server.statistics.totals().find(({ kind }) => kind === 'set') ?? {};
+    return (outcomes?.refused ?? 0) + (outcomes?.failed ?? 0);
+  }
 
   it('skips existing keys with if_absent', async () => {
     const { response } = await importAll([

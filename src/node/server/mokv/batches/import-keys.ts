@@ -14,6 +14,7 @@ import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
 import { type KeyAccess, keyAccessesOf } from '../../store/key-access.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
+import { isWriteLimitError } from '../../store/store-writes.ts';
 import { waitMs } from '../../store/timeout-queue.ts';
 import { toCommand, toSetWrite, type WriteRequest } from '../requests.ts';
 import { executorFor } from './forwarded-operations.ts';
@@ -164,7 +165,9 @@ class KeyImport {
       const first = failures.findIndex((failure) => failure !== undefined);
       if (first < 0) return;
       const isInTime = !call.cancelled && performance.now() < deadlineMs;
-      if (!this.#forwardsAfter(failures.slice(first)) || !isInTime) throw failures[first];
+      const failed = failures.slice(first);
+      const mayRetry = failed.every(isWriteLimitError) || this.#forwardsAfter(failed);
+      if (!mayRetry || !isInTime) throw failures[first];
       rest = rest.slice(first);
     }
   }
