@@ -71,6 +71,14 @@ describe('a call for the leader', () => {
     expect([n1.executed, n2.executed]).toEqual([[caller], []]);
   });
 
+  it('leaves the CPU to the election while there is no leader', async () => {
+    const { n1 } = await nodes();
+    n1.leader = undefined;
+    const retries = vi.spyOn(n1.pacer.connectionScheduler, 'later');
+    await expect(write(n1, 300)).rejects.toMatchObject({ code: 'NO_LEADER' });
+    expect(retries.mock.calls.length).toBeLessThan(2);
+  });
+
   it('is not retried when the connection to the leader breaks', async () => {
     const { n1, n2 } = await nodes();
     n2.fails = 'never';
