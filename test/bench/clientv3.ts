@@ -23,12 +23,12 @@ const usage = `Runs the same workloads on three mokv nodes and three etcd nodes,
 default options. Exits 1 if a request fails or a response is wrong.
   --only NAMES     comma-separated: ${operations.join(', ')}
   --rounds N       rounds per workload and system; the median is reported (3)
+  --warm-up N      seconds per workload and system before the first round (2)
   --systems NAMES  comma-separated: ${systemNames.join(', ')}
   --program FILE   mokv build to run (dist/mokv.js)
 `;
 
 const limits = {
-  warmUpMs: 2000,
   roundMs: 1500,
   /** Maximum wait for a system to finish its background work before the other system's turn. */
   settleMs: 1500,
@@ -38,12 +38,20 @@ const limits = {
 const settings = orUsageError(() => {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({
-    options: { only: text, rounds: text, systems: text, program: text, help: { type: 'boolean' } },
+    options: {
+      only: text,
+      rounds: text,
+      'warm-up': text,
+      systems: text,
+      program: text,
+      help: { type: 'boolean' },
+    },
   });
   return {
     ...values,
     only: parseChoices('--only', values.only, operations),
     rounds: parseCount('--rounds', values.rounds ?? '3'),
+    warmUpMs: 1000 * parseCount('--warm-up', values['warm-up'] ?? '2'),
     systems: parseChoices('--systems', values.systems, systemNames),
   };
 });
@@ -64,7 +72,7 @@ async function measure(): Promise<string> {
   }
   const selected = workloads.filter(({ operation }) => settings.only.includes(operation));
   progress('warming up');
-  for (const workload of selected) await takeTurns(drivers, workload, limits.warmUpMs);
+  for (const workload of selected) await takeTurns(drivers, workload, settings.warmUpMs);
   const rows: string[][] = [];
   for (const workload of selected) {
     progress(`${workload.title}, ${workload.callers} in flight`);

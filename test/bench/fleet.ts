@@ -12,6 +12,7 @@ import { stopSystem } from './systems/system.ts';
 const usage = `Connects a fleet of clientv3 clients, kills the leader and restarts every node, first on mokv and then on etcd.
 Exits 1 if mokv loses a lease, drops a watch event, or holds an election while clients connect.
   --clients N      number of clients, each with a TLS connection, a watch and a lease (10000)
+  --ttl SECONDS    TTL of the leases; the default is that of concurrency.Session (60)
   --round-robin    connect each client to every node
   --at-once        start all clients simultaneously
   --passwords      log in with a password, then idle for a while before joining
@@ -25,6 +26,7 @@ const settings = orUsageError(() => {
   const { values } = parseArgs({
     options: {
       clients: text,
+      ttl: text,
       nodes: text,
       systems: text,
       program: text,
@@ -40,7 +42,8 @@ const settings = orUsageError(() => {
     atOnce: values['at-once'] === true,
     passwords: values.passwords === true,
     configuration: values.passwords ? 'client-auth: [certificate, token]\n' : '',
-    restMs: 20_000, // long enough for one lease renewal per client
+    restMs: 20_000, // long enough for one renewal per client at the default TTL
+    ttl: parseCount('--ttl', values.ttl ?? '60'),
     clients: parseCount('--clients', values.clients ?? '10000'),
     nodes: parseCount('--nodes', values.nodes ?? '3'),
     systems: parseChoices('--systems', values.systems, ['mokv', 'etcd'] as const),

@@ -6,7 +6,12 @@ const clientsPerProcessMax = 5000;
 
 /** A command that all clients run concurrently. Implemented in test/interop/etcd/go/clientv3/fleet.go. */
 type FleetCommand =
-  | { readonly type: 'connect' | 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
+  | {
+      readonly type: 'connect' | 'join';
+      readonly roundRobin: boolean;
+      readonly atOnce: boolean;
+      readonly ttl: number;
+    }
   | { readonly type: 'list' | 'renew' | 'count' }
   | { readonly type: 'awaitConnections' | 'awaitHandshakes'; readonly connections: number }
   | { readonly type: 'awaitRevision'; readonly revision: number };

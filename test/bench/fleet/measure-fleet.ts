@@ -45,6 +45,8 @@ export type Figure = keyof typeof figureTitles;
 
 export interface FleetShape {
   readonly clients: number;
+  /** The TTL of each client's lease, in seconds. */
+  readonly ttl: number;
   /** Connect each client to every node. Otherwise a client has one connection and reconnects when it is lost. */
   readonly roundRobin: boolean;
   /** Start all clients simultaneously. Otherwise a few hundred connect at a time. */
@@ -125,8 +127,8 @@ async function join(run: Run): Promise<void> {
 }
 
 function startClients(run: Run, figure: 'login' | 'join'): Promise<void> {
-  const { system, nodes, fleet, roundRobin, atOnce, report } = run;
-  const order = { type: figure === 'join' ? 'join' : 'connect', roundRobin, atOnce } as const;
+  const { system, nodes, fleet, roundRobin, atOnce, ttl, report } = run;
+  const order = { type: figure === 'join' ? 'join' : 'connect', roundRobin, atOnce, ttl } as const;
   return withoutElection(run, nodes, async () => {
     const cpuSeconds = cpuSecondsOf(pidsOf(system));
     // Wait for completed handshakes rather than open connections, because a node may close unused ones.

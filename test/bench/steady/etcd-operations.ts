@@ -92,6 +92,6 @@ function put(ask: EtcdCall, count: number, prefix: string, lease = 0n): Promise<
       yield { success: Array.from({ length }, () => puts.next().value ?? {}) };
     }
   }
-  // Keep as many keys in flight as a mokv import does.
+  // etcd needs several transactions in flight to share its fsyncs. This is twice as many keys as in a mokv import.
   return inParallel(transactions(), 8, (txn) => ask(kvMethods.txn, txn));
 }

@@ -15,7 +15,7 @@ describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () 
     expect(
       await measureFleet(
         await startCluster(),
-        { clients: 300, roundRobin: false, atOnce: true, passwords: false, restMs: 0 },
+        { clients: 300, ttl: 60, roundRobin: false, atOnce: true, passwords: false, restMs: 0 },
         () => {},
       ),
     ).toEqual({

@@ -22,8 +22,6 @@ import (
 
 const (
 	settingsPrefix = "fleet/settings/"
-	// The default TTL of concurrency.Session.
-	fleetLeaseSeconds = 60
 	// Concurrent joins per process. If all clients join at once on two cores, etcd loses their leases and does not
 	// recover.
 	fleetJoiningMax = 250
@@ -34,7 +32,7 @@ func fleet() {
 	var members []*fleetMember
 	counts := &fleetCounts{Broken: map[string]int{}, Repeated: map[string]int{}}
 	config := configFor(endpoints())
-	config.DialTimeout = fleetLeaseSeconds * time.Second // also limits the wait for the first renewal
+	config.DialTimeout = time.Minute // also limits the wait for the first renewal
 	each := func(work func(*fleetMember)) {
 		var all sync.WaitGroup
 		for _, member := range members {
@@ -50,9 +48,9 @@ func fleet() {
 	}()
 	for orders := json.NewDecoder(input); orders.More(); {
 		var order struct {
-			ID, Clients, Connections, Revision int64
-			Type                               string
-			RoundRobin, AtOnce                 bool
+			ID, Clients, Connections, Revision, TTL int64
+			Type                                    string
+			RoundRobin, AtOnce                      bool
 		}
 		check(orders.Decode(&order))
 		starting := make(chan bool, fleetJoiningMax)
@@ -62,7 +60,7 @@ func fleet() {
 		switch order.Type {
 		case "connect", "join":
 			for len(members) < int(order.Clients) {
-				members = append(members, &fleetMember{counts: counts})
+				members = append(members, &fleetMember{counts: counts, ttl: order.TTL})
 			}
 			each(func(member *fleetMember) {
 				starting <- true
@@ -119,6 +117,7 @@ type fleetMember struct {
 	connectionCounter
 	counts   *fleetCounts
 	client   *clientv3.Client
+	ttl      int64
 	lease    atomic.Int64
 	revision atomic.Int64
 }
@@ -151,7 +150,7 @@ func (m *fleetMember) join() {
 
 func (m *fleetMember) announce() <-chan *clientv3.LeaseKeepAliveResponse {
 	lease := retry(m, func() (*clientv3.LeaseGrantResponse, error) {
-		return m.client.Grant(ctx, fleetLeaseSeconds)
+		return m.client.Grant(ctx, m.ttl)
 	}).ID
 	m.lease.Store(int64(lease))
 	renewals := must(m.client.KeepAlive(ctx, lease))
