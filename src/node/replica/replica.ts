@@ -392,8 +392,8 @@ export class Replica {
   }
 
   /**
-   * Holds proposals while a disk write is in flight, so that commands arriving in the meantime share one entry and one
-   * write on each peer.
+   * Holds proposals while a disk write is in flight, and small batches a little longer, so that commands arriving in
+   * the meantime share one entry and one write on each peer.
    */
   #propose(now: number): void {
     if (this.#raft.isLeader && (this.#raft.logCapacity === 'none' || this.#applier.isRestoring)) {

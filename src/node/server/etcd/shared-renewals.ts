@@ -39,7 +39,7 @@ export class SharedRenewals {
 
   /**
    * Serves the requests that arrived during a renewal. Its TTL may have started before they were sent, so they get
-   * either a renewal of their own or, if it was slow, the time that is certainly left.
+   * either a renewal of their own or, if it was slow, the time that is left of it.
    */
   #renewAfter(id: bigint, ttl: number, startedMs: number): Promise<number> | number {
     const tookMs = this.#now() - startedMs;
