@@ -16,7 +16,8 @@ it.each([
   { ttl: 30, tookMs: 299, retry: 30, renewed: 2 },
   { ttl: 30, tookMs: 600, retry: 29, renewed: 1 },
   { ttl: 30, tookMs: 4001, retry: 25, renewed: 1 },
-  { ttl: 30, tookMs: 15_000, retry: 30, renewed: 2 },
+  { ttl: 30, tookMs: 7001, retry: 30, renewed: 2 },
+  { ttl: 5, tookMs: 1001, retry: 5, renewed: 2 },
   { ttl: 2, tookMs: 600, retry: 2, renewed: 2 },
   { ttl: 0, tookMs: 600, retry: 0, renewed: 2 },
 ])(

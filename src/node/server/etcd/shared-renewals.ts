@@ -1,6 +1,8 @@
 const limits = {
   /** A renewal counts as slow after this long. Leaves room for network delay below clientv3's retry interval. */
   slowMs: 300,
+  /** Clients give up a lease once the TTL in its last response has passed, so report at least this share of it. */
+  ttlShareMin: 0.75,
 } as const;
 
 interface InFlight {
@@ -44,6 +46,6 @@ export class SharedRenewals {
   #renewAfter(id: bigint, ttl: number, startedMs: number): Promise<number> | number {
     const tookMs = this.#now() - startedMs;
     const left = ttl - Math.ceil(tookMs / 1000);
-    return tookMs >= limits.slowMs && left > ttl / 2 ? left : this.renew(id);
+    return tookMs >= limits.slowMs && left >= limits.ttlShareMin * ttl ? left : this.renew(id);
   }
 }
