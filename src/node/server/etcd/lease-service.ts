@@ -171,7 +171,10 @@ async function keepAlive(
   stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
 ): Promise<void> {
   const ended = Promise.withResolvers<void>();
-  const renewals = new SharedRenewals((id) => renew(context, call, id), context.node.pacer.now);
+  const renewals = new SharedRenewals(
+    { renew: (id) => renew(context, call, id), lookUp: (id) => grantedTtl(context, id) },
+    context.node.pacer.now,
+  );
   const respondToAll = async (): Promise<void> => {
     let responded = Promise.resolve();
     let count = 0;
@@ -215,6 +218,11 @@ async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promis
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return 0;
     throw error;
   }
+}
+
+async function grantedTtl({ node, store }: EtcdContext, id: bigint): Promise<number> {
+  await store.reads.barrier();
+  return toSeconds(node.lease(toLeaseIdOrAlias(id))?.ttlMs ?? 0);
 }
 
 function toSeconds(ms: number): number {

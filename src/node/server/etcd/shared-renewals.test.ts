@@ -4,7 +4,7 @@ import { SharedRenewals } from './shared-renewals.ts';
 it('coalesces requests into a renewal that starts after them', async () => {
   let count = 0;
   const renewals = new SharedRenewals(
-    async () => ++count,
+    { renew: async () => ++count, lookUp: async () => count },
     () => 0,
   );
   const answers = [7n, 7n, 8n, 7n, 7n].map((id) => renewals.renew(id));
@@ -29,9 +29,24 @@ it.each([
       count += 1;
       return ttl;
     };
-    const renewals = new SharedRenewals(renew, () => nowMs);
+    const renewals = new SharedRenewals({ renew, lookUp: async () => ttl }, () => nowMs);
     const answers = [7n, 7n, 7n].map((id) => renewals.renew(id));
     nowMs += tookMs;
     expect([await Promise.all(answers), count]).toEqual([[ttl, retry, retry], renewed]);
   },
 );
+
+it.each([
+  ['was revoked', async () => 0, 0],
+  ['was granted again with another TTL', async () => 5, 5],
+  ['cannot be looked up', () => Promise.reject(new Error('no leader')), 30],
+  ['is looked up too slowly', () => new Promise<number>(() => {}), 30],
+])('renews again after a slow renewal if the lease %s', async (_, lookUp, ttl) => {
+  let nowMs = 0;
+  const results = [30, ttl];
+  const renew = async () => results.shift() ?? -1;
+  const renewals = new SharedRenewals({ renew, lookUp }, () => nowMs);
+  const answers = [renewals.renew(7n), renewals.renew(7n)];
+  nowMs = 600;
+  expect(await Promise.all(answers)).toEqual([30, ttl]);
+});
