@@ -12,7 +12,7 @@ const limits = {
  * (docs/internals/decisions.md, "Small batches wait for the previous commit").
  */
 export class BatchHold {
-  /** The entry in the disk write in flight, if it has several commands. A lone command is no sign of more to come. */
+  /** The entry in the disk write in flight, if it has several commands. One command does not indicate concurrency. */
   #writingIndex: number | undefined;
   #awaited: { readonly index: number; readonly since: number } | undefined;
   #slowCommits: number = limits.slowCommitsMax;
