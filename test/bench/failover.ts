@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { connectWriters } from './failover/writers.ts';
 import { describeMachine, scratchDirectory } from './measure/machine.ts';
@@ -9,7 +10,8 @@ import { median } from './measure/results.ts';
 import { contendersOf } from './measure/start-systems.ts';
 import { table } from './report/words.ts';
 import { parseChoices, parseCount } from './settings.ts';
-import { type System, stopSystem } from './systems/system.ts';
+import { withEtcdApi } from './systems/etcd-api.ts';
+import { onLoopback, type System, stopSystem, untilFound } from './systems/system.ts';
 
 const usage = `Kills or freezes the leader of three nodes, and times the next write of several clients, on mokv and on etcd.
   --rounds N       rounds per fault and system (15)
@@ -98,6 +100,10 @@ async function failOver(
   );
   await leader.stop('SIGKILL');
   leader.startAgain();
+  // The next round needs all three nodes.
+  const key = Buffer.from('failover');
+  const read = () => withEtcdApi(onLoopback(port, tls), (ask) => ask(kvMethods.range, { key }));
+  await untilFound([leader], 'the old leader to serve again', read);
   return new Map(times);
 }
 

@@ -91,6 +91,8 @@ async function runLoad(name: string, { title, run }: Load, bench: Bench): Promis
   let slowest = '';
   cluster.resetPeaks();
   try {
+    // A follower that still lags after the previous load would reject this load's clients.
+    for (const node of cluster.nodes) await cluster.whileIntact(cluster.untilCaughtUp(node, kv));
     const before = await kv.cluster.leaderStatus({});
     remarks.push(await cluster.whileIntact(run(bench)));
     const { term } = await kv.cluster.leaderStatus({});
