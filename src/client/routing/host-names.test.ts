@@ -130,13 +130,18 @@ it('reconnects to the last address while lookups fail, and follows a changed rec
   const server = await new FakeServer({ home: fixture.home }).start();
   onTestFinished(() => server.stop());
   const { dns, host, name, first, forwards } = await nameFor([server, server]);
+  // Close each client, or its server discovery would connect to the new address too.
+  const setOnce = async (value: string) => {
+    await using client = fixture.clientAt(name);
+    await client.set('a', value);
+  };
   dns.records.set(host, ips.slice(0, 1));
-  await fixture.clientAt(name).set('a', '1');
+  await setOnce('1');
   dns.records.set(host, []);
-  await fixture.clientAt(name).set('a', '2');
+  await setOnce('2');
   dns.records.set(host, ips.slice(1, 2));
   first.close();
-  await fixture.clientAt(name).set('a', '3');
+  await setOnce('3');
   expect(forwards[1]?.connections).toBe(1);
 });
 
