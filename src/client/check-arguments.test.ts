@@ -43,6 +43,11 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       "condition must be { type: 'absent' }, { type: 'exists' }, { type: 'revision', revision } or { type: 'value', value }, got a string",
     ],
     [
+      'a condition named after a member of Object',
+      (kv) => kv.set?.('k', 'v', { condition: { type: 'constructor' } }),
+      "condition must be { type: 'absent' }, { type: 'exists' }, { type: 'revision', revision } or { type: 'value', value }, got an object (Object)",
+    ],
+    [
       'a condition without its number',
       (kv) => kv.set?.('k', 'v', { condition: { type: 'revision' } }),
       'revision of the condition must be a whole number, got undefined',
@@ -219,6 +224,11 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'options that are none',
       (kv) => kv.get?.('k', 5000),
       'the options must be an object, got 5000',
+    ],
+    [
+      'an operation named after a member of Object',
+      (kv) => kv.batch?.([{ type: 'constructor', key: 'k' }]),
+      "the operation type must be 'get', 'set', 'delete', 'deleteRange', 'touch' or 'increment', got a string",
     ],
     [
       'an unknown operation',

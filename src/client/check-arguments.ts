@@ -17,6 +17,7 @@ import {
   mustBe,
 } from '../shared/formats/check-fields.ts';
 import { parseCounter } from '../shared/keys/counter.ts';
+import { ownValue } from '../shared/own-value.ts';
 import { isOtherSpelling } from '../shared/text/nearest-name.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import { withMonotonicDeadline } from './connection/call-limits.ts';
@@ -54,7 +55,7 @@ const conditionChecks: Readonly<Record<string, Checks>> = {
 
 const isCondition: Check = (value) => {
   const type = isPlainObject(value) ? value.type : undefined;
-  const checks = typeof type === 'string' ? conditionChecks[type] : undefined;
+  const checks = typeof type === 'string' ? ownValue(conditionChecks, type) : undefined;
   if (checks === undefined) {
     return "{ type: 'absent' }, { type: 'exists' }, { type: 'revision', revision } or { type: 'value', value }";
   }
@@ -403,7 +404,7 @@ const operations: Readonly<Record<string, Shape>> = {
 
 export function checkOperation(operation: AnyOperation<Bytes>): void {
   const type = isPlainObject(operation) ? operation.type : undefined;
-  const shape = typeof type === 'string' ? operations[type] : undefined;
+  const shape = typeof type === 'string' ? ownValue(operations, type) : undefined;
   if (shape === undefined) {
     const expected = isOneOf(...Object.keys(operations))(undefined) ?? '';
     throw mustBe('the operation type', expected, type);

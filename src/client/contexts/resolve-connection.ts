@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
+import { ownValue } from '../../shared/own-value.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
@@ -315,7 +316,7 @@ function layerFromDevCluster(
 
 /** Looks up a context by name. Throws NOT_FOUND with a hint that lists the available contexts. */
 export function getContext({ contexts }: SavedContexts, name: string): SavedContext {
-  const found = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
+  const found = ownValue(contexts, name);
   if (found !== undefined) return found;
   const names = Object.keys(contexts);
   throw new MokvError('NOT_FOUND', `context ${quoted(name)} not found`, {

@@ -11,3 +11,17 @@ it.each([
   expect(wire).toMatchObject({ text: 'n1 stands for election in term 3', cause });
   expect(formatEvent(wire)).toBe(`n1 started an election in term 3 (${shown})`);
 });
+
+it('describes a gossip key operation that a client made up', () => {
+  const wire = encodeEvent({
+    code: 'admin',
+    method: '/mokv.v1.Gossip/Keys',
+    object: { operation: 'constructor' },
+    outcome: 'INVALID_ARGUMENT',
+    actor: 'ann',
+    origin: 'here',
+  });
+  expect(formatEvent(wire)).toBe(
+    'ann failed to change the gossip keys: INVALID_ARGUMENT (from here)',
+  );
+});

@@ -1,3 +1,4 @@
+import { ownValue } from '../own-value.ts';
 import { count, formatShortDuration } from '../text/quantity.ts';
 import {
   type AdminAction,
@@ -133,7 +134,7 @@ function formatAction(action: AdminAction, detail: 'withSerials' | undefined): s
     Join: 'connect the node to a gossip pool',
     Leave: 'remove the node from the gossip pool',
     ForceLeave: `force ${member} out of the gossip pool`,
-    Keys: keyPhrases[operation ?? ''] ?? 'change the gossip keys',
+    Keys: ownValue(keyPhrases, operation ?? '') ?? 'change the gossip keys',
     SendEvent: `publish the gossip event "${name}"`,
     Query: `start the gossip query "${name}"`,
     Alarm: 'request an alarm change',

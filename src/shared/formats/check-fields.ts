@@ -1,4 +1,5 @@
 import { MokvError } from '../errors.ts';
+import { ownValue } from '../own-value.ts';
 import { isOtherSpelling, isTypo, nearestName } from '../text/nearest-name.ts';
 import { quoted } from '../text/quoted.ts';
 
@@ -14,7 +15,7 @@ export type Checks = Readonly<Record<string, Check>>;
 export function checkFields(what: string, fields: unknown, checks: Checks): void {
   if (!isPlainObject(fields)) throw mustBe(what, 'an object', fields);
   for (const name in fields) {
-    const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
+    const check = ownValue(checks, name);
     const value = fields[name];
     if (check === undefined) throw unknownFieldError(what, name, Object.keys(checks));
     if (value === undefined) continue;

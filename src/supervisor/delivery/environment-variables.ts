@@ -132,7 +132,7 @@ function isProtected(name: string): boolean {
 }
 
 function decodeValues(named: ReadonlyMap<string, Entry>): Variables {
-  const variables: Record<string, string> = {};
+  const variables = new Map<string, string>();
   let totalBytes = 0;
   for (const [name, { key, value }] of named) {
     if (!isUtf8(value) || value.includes(0))
@@ -145,9 +145,9 @@ function decodeValues(named: ReadonlyMap<string, Entry>): Variables {
     if (sizeBytes > limits.variableBytesMax)
       throw invalidKeyError(key, 'has a value that is too long for a variable', filesHint);
     totalBytes += sizeBytes + limits.pointerBytes;
-    variables[name] = value.toString();
+    variables.set(name, value.toString());
   }
-  if (totalBytes <= limits.totalBytesMax) return variables;
+  if (totalBytes <= limits.totalBytesMax) return Object.fromEntries(variables);
   const message = `the variables total ${totalBytes} bytes, exceeding the limit of ${limits.totalBytesMax}`;
   throw new MokvError('INVALID_ARGUMENT', message, { hint: filesHint });
 }

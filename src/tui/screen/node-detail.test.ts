@@ -24,3 +24,21 @@ it('formats the log, newest entry first, above the configuration', () => {
     'not JSON \\x1b[31m',
   ]);
 });
+
+it('dims a log level that it does not know', () => {
+  const log = ['{"level":"constructor","time":"2026-03-14T12:01:02.000Z"}'];
+  const details = exampleDetails.map((one) =>
+    one.type === 'nodeDetail'
+      ? { ...one, value: { ...one.value, info: { ...one.value.info, log } } }
+      : one,
+  );
+  const state = arrive(
+    exampleDashboard({ size: { columns: 120, rows: 40 } }),
+    exampleNowMs,
+    details,
+  );
+  const level = nodeLines(state, 'n1', 116)
+    .flat()
+    .find(({ text }) => text === 'CONSTRUCTOR ');
+  expect(level?.tone).toBe('dim');
+});

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { tryParseJson } from '../../shared/formats/json.ts';
+import { ownValue } from '../../shared/own-value.ts';
 import {
   formatDays,
   formatMicros,
@@ -53,7 +54,7 @@ function logEntry(line: string): Line {
   if (typeof time !== 'string' || typeof level !== 'string') return plain(line);
   return [
     ...plain(`${formatTimeOfDay(Date.parse(time))} `, 'dim'),
-    ...plain(`${level.toUpperCase().padEnd(5)} `, levelTones[level] ?? 'dim'),
+    ...plain(`${level.toUpperCase().padEnd(5)} `, ownValue(levelTones, level) ?? 'dim'),
     ...plain(`${msg ?? ''} `),
     ...Object.entries(fields).flatMap(([name, value]) => [
       ...plain(` ${name}=`, 'dim'),

@@ -1,4 +1,5 @@
 import { formatEvent } from '../../shared/events/format-event.ts';
+import { ownValue } from '../../shared/own-value.ts';
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Span, Tone } from '../../terminal/styled-text.ts';
 import { formatSpan, isRoutine } from '../lists/events.ts';
@@ -29,7 +30,7 @@ function describe(fact: Fact): Description {
     case 'event':
       return [formatEvent(fact.event)];
     case 'series':
-      return [seriesText(fact.event, fact.count), tones[fact.event.type]];
+      return [seriesText(fact.event, fact.count), ownValue(tones, fact.event.type)];
     case 'alarm':
       return describeAlarm(fact);
     case 'started':
@@ -118,7 +119,7 @@ function describeOutage({ outage, durationMs }: Extract<Fact, { type: 'outage' }
 }
 
 /** By event type. */
-const tones: Readonly<Partial<Record<string, Tone>>> = {
+const tones: Readonly<Record<string, Tone>> = {
   alarm: 'bad',
   denied: 'warning',
   slow: 'warning',

@@ -213,6 +213,11 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
   ]);
 });
 
+it('shows an event of an unknown type in the normal tone', () => {
+  const event = { id: '1', timeMs: startMs, seenBy: ['n1'], type: 'constructor', text: 'new' };
+  expect(entriesOf([event])).toMatchObject([{ tone: 'normal' }]);
+});
+
 function entriesOf(events: readonly EventRow[]) {
   return buildTimeline(events, ['n1', 'n2', 'n3']).entries.map((entry) => ({
     ...entry,

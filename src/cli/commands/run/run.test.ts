@@ -90,6 +90,12 @@ describe('variables', () => {
     expect(read('log')).toBe('north,,h,lower,upper\n');
   });
 
+  it('may have the name of a member of Object', async () => {
+    cluster.setKeys({ 'c/__proto__': 'p', 'c/constructor': 'c' });
+    await run(`--prefix c/ --keep-names -- sh -c 'echo $__proto__,$constructor > ~/log'`);
+    expect(read('log')).toBe('p,c\n');
+  });
+
   it('can be allowed or skipped, as the hints say', async () => {
     cluster.setKeys({ 'c/$schema': 'x', 'c/env': 'prod', 'c/LD_SDK_KEY': 'k', 'c/ld/audit': 'x' });
     await expectRefusal('--prefix c/ -- true', 2, '--skip-var KEY');

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { rethrowFileError } from '../../../shared/files/file-error.ts';
+import { ownValue } from '../../../shared/own-value.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Row, twoColumns } from '../../framework/help/layout.ts';
@@ -82,7 +83,7 @@ export function dotCommandMeaning(name: string): string {
 
 /** Returns the argument part of a dot command's usage, or undefined for an unknown command. */
 export function dotCommandArguments(name: string): string | undefined {
-  const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
+  const command = ownValue(dotCommands, name);
   return command?.usage.slice(`.${name}`.length).trim();
 }
 
@@ -102,7 +103,7 @@ export function asDotCommand(words: readonly string[]): readonly string[] | unde
 /** Runs a dot command and returns the exit code. Throws USAGE when there is no such command. */
 export async function runDotCommand(shell: Shell, words: readonly string[]): Promise<number> {
   const [name = '', ...rest] = words;
-  const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
+  const command = ownValue(dotCommands, name);
   if (command !== undefined) return (await command.run(shell, rest)) ?? 0;
   throw new MokvError('USAGE', `unknown command ${quoted(`.${name}`)}`, {
     hint: "run '.help' to list the REPL commands",

@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { ownValue } from '../../../shared/own-value.ts';
 
 const limits = { matcherCharsMax: 1000, nestingMax: 8 } as const;
 
@@ -85,7 +86,7 @@ function parseSections(text: string, file: string): Definitions {
 
 function sectionName(at: Definition, file: string): string {
   const section = /^\[(\w+)\]$/.exec(at.value)?.[1] ?? '';
-  const name = Object.hasOwn(sections, section) ? sections[section] : undefined;
+  const name = ownValue(sections, section);
   if (name === undefined) throw modelError(file, at, `unknown section ${at.value}`);
   return name;
 }

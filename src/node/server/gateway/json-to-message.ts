@@ -2,6 +2,7 @@ import protobuf from 'protobufjs';
 import { toLong } from '../../../api/int64.ts';
 import { isPlainObject } from '../../../shared/formats/check-fields.ts';
 import { parseExactJson } from '../../../shared/formats/json.ts';
+import { ownValue } from '../../../shared/own-value.ts';
 import { malformed } from './object-splitter.ts';
 
 const { Enum, Type, util } = protobuf;
@@ -61,7 +62,7 @@ function parseElement({ name, type, resolvedType }: protobuf.Field, json: unknow
   }
   if (resolvedType instanceof Enum) {
     const { values } = resolvedType;
-    if (typeof json === 'string') return Object.hasOwn(values, json) ? values[json] : undefined;
+    if (typeof json === 'string') return ownValue(values, json);
     if (typeof json === 'number' && (json | 0) === json) return json;
     throw malformed(`${name} must be one of ${Object.keys(values).join(', ')}`);
   }
