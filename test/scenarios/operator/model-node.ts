@@ -6,6 +6,8 @@ import { type StoredKeyring, storeKeys } from '../../../src/node/gossip/key-quer
 import { Keyring } from '../../../src/node/gossip/transport/keyring.ts';
 import { noSubjects, type Subjects } from '../../../src/node/kv/subjects.ts';
 import { noTrust } from '../../../src/node/kv/trust.ts';
+import { Alarms } from '../../../src/node/observability/alarms.ts';
+import type { Journal } from '../../../src/node/observability/journal.ts';
 import {
   readInstalledVersions,
   writeInstalledVersions,
@@ -55,8 +57,10 @@ export async function startModelNode(
   const { config } = loaded;
   const { nodeName: id, security, gossipKeyFile: path = '' } = config;
   if (security === undefined) throw new Error('a managed node uses TLS');
-  const base = { config, log: new CapturedLog(), alarms: { raise: ignore, clear: ignore } };
-  await prepareStart(loaded, base.log);
+  const log = new CapturedLog();
+  const alarms = new Alarms(log, { record: ignore } as unknown as Journal);
+  const base = { config, log, alarms };
+  await prepareStart(loaded, log);
   const managed = new ManagedNode({ ...base, certificates: undefined });
   managed.follow(() => ({ members: ['127.0.0.1:9'], isComplete: true, hasCluster: true }));
   await managed.check();
@@ -120,6 +124,7 @@ export async function startModelNode(
         leaderId: around.leader() ?? '',
         ready: around.leader() !== undefined,
         managed: true,
+        alarms: alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
         servers: around.memberNames().map((name) => ({ id: name, addr: name, voter: true })),
         accessRules: { ...authorization.activeRules, refusal: '' },
         gossipKeys: { fingerprints: gossip.ownKeys.map(fingerprintOf) },

@@ -77,6 +77,27 @@ export class Operator {
     return `rotate-ca ${step} via ${via.name}: ${isDone}`;
   }
 
+  /** Follows the manual, and gives up at the first error. */
+  async rotateKey(via: Machine): Promise<string> {
+    const key = Buffer.from(Array.from({ length: 32 }, () => Math.floor(this.#random() * 256)));
+    const old = (await readGossipKeys(via)).map((one) => Buffer.from(one, 'base64'));
+    const changes = [
+      ['install', key] as const,
+      ['use', key] as const,
+      ...old.map((one) => ['remove', one] as const),
+    ];
+    const outcomes: string[] = [];
+    for (const [operation, one] of changes) {
+      const outcome = via.isUp ? await this.#fleet.changeKey(via, operation, one) : 'failed';
+      outcomes.push(`${operation} ${outcome}`);
+      this.mayHaveLostKey ||= operation === 'remove' && outcome === 'local';
+      if (outcome === 'failed') break;
+      if (outcome === 'committed' && operation === 'remove')
+        this.withdrawn.add(one.toString('base64'));
+    }
+    return `rotate the gossip key via ${via.name}: ${outcomes.join(', ')}`;
+  }
+
   #choices(): [weight: number, step: Step][] {
     const fleet = this.#fleet;
     const on =
@@ -98,7 +119,7 @@ export class Operator {
       [3, on(true, (via) => this.setPolicy(via))],
       [2, on(undefined, (member) => this.#edit([member]))],
       [1, () => this.#edit(fleet.members)],
-      [2, on(true, (via) => this.#rotateKey(via))],
+      [2, on(true, (via) => this.rotateKey(via))],
       [4, on(true, (via) => this.rotate(via, this.#nextRotationStep))],
       [1, on(true, (via) => this.rotate(via, this.#pick(['issue', 'drop', 'trust']) ?? 'trust'))],
       [1, on(true, (via) => this.rotate(via, 'cancel'))],
@@ -152,27 +173,6 @@ export class Operator {
         this.edits.set(name, [...(this.edits.get(name) ?? []), user]);
     }
     return `add ${user} by hand on ${members.map(({ name }) => name).join(', ')}`;
-  }
-
-  /** Follows the manual, and gives up at the first error. */
-  async #rotateKey(via: Machine): Promise<string> {
-    const key = Buffer.from(Array.from({ length: 32 }, () => Math.floor(this.#random() * 256)));
-    const old = (await readGossipKeys(via)).map((one) => Buffer.from(one, 'base64'));
-    const changes = [
-      ['install', key] as const,
-      ['use', key] as const,
-      ...old.map((one) => ['remove', one] as const),
-    ];
-    const outcomes: string[] = [];
-    for (const [operation, one] of changes) {
-      const outcome = via.isUp ? await this.#fleet.changeKey(via, operation, one) : 'failed';
-      outcomes.push(`${operation} ${outcome}`);
-      this.mayHaveLostKey ||= operation === 'remove' && outcome === 'local';
-      if (outcome === 'failed') break;
-      if (outcome === 'committed' && operation === 'remove')
-        this.withdrawn.add(one.toString('base64'));
-    }
-    return `rotate the gossip key via ${via.name}: ${outcomes.join(', ')}`;
   }
 
   async #hasQuorumWithout(member: Machine): Promise<boolean> {

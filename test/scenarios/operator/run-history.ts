@@ -90,6 +90,7 @@ function toFix({ code, subjects, fix }: Advice, fleet: Fleet, operator: Operator
     return async () => operator.rotate((await fleet.connected())[0] as Machine, 'trust');
   if (subject && fix.includes('mokv acl policy set')) return () => operator.setPolicy(subject);
   if (subject && fix.includes('mokv gossip keys use')) return () => reuseKey(fleet, subject);
+  if (subject && fix.includes('a new key')) return () => operator.rotateKey(subject);
   return undefined;
 }
 

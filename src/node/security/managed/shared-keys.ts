@@ -51,6 +51,6 @@ export function sharedKeys(
 
 function missingKeyError(): MokvError {
   return new MokvError('NOT_FOUND', 'no reachable member has one of them', {
-    hint: "start the members that are down; if they are gone, install and use a new key with 'mokv gossip keys'",
+    hint: "start the members that are down; if none has it, install and use a new key with 'mokv gossip keys', and remove the old ones",
   });
 }
