@@ -38,8 +38,9 @@ export interface TreeMark {
  * Identifies a program and its descendants. It is serializable, so that another process can take over terminating them.
  */
 export interface TreeRoot extends TreeMark {
-  readonly pid: number;
-  readonly isGroupLeader: boolean;
+  /** Unknown until `spawn` returns. Until then, only the marker identifies the program. */
+  readonly pid?: number;
+  readonly isGroupLeader?: boolean;
   /** Leaves the descendants out of the tree. */
   readonly keepChildren?: boolean | undefined;
 }
@@ -193,6 +194,7 @@ export class ProcessTree {
    */
   #scanWithoutTable(): ProcessInfo[] {
     const { pid, isGroupLeader } = this.#root;
+    if (pid === undefined) return [];
     const isThere = isGroupLeader ? kill(-pid, 0) : this.#isRootRunning();
     if (!isThere || this.#hasKilled) return [];
     const target = isGroupLeader ? -pid : pid;

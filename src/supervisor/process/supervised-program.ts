@@ -67,6 +67,9 @@ export class Program {
     this.#graceMs = options.graceMs ?? limits.graceMs;
     const { env, mark } = markEnvironment(childEnvironment(options.variables ?? {}));
     const isGroupLeader = !supervision.sharesTerminal;
+    const graceMs = Math.min(this.#graceMs, options.orphanedMsMax ?? Number.POSITIVE_INFINITY);
+    // The program is already running when `spawn` returns, and mokv may die in between.
+    using _starting = supervision.watchdog.guard({ ...mark, graceMs });
     this.#child = startChild({ ...options, variables: env }, isGroupLeader);
     const { pid } = this.#child.process;
     if (pid === undefined) {
@@ -75,7 +78,6 @@ export class Program {
     }
     const { keepChildren } = supervision;
     const root = { pid, isGroupLeader: isGroupLeader && !keepChildren, keepChildren, ...mark };
-    const graceMs = Math.min(this.#graceMs, options.orphanedMsMax ?? Number.POSITIVE_INFINITY);
     this.#tree = new ProcessTree(root, () => this.isRunning);
     this.exited = this.#supervise(supervision.watchdog.guard({ ...root, graceMs }));
   }

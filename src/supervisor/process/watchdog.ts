@@ -13,23 +13,27 @@ export interface GuardedTree extends TreeRoot {
  * variables so that `pkill -9 -f mokv` doesn't match the watchdog.
  */
 const script = `trap '' HUP INT QUIT TERM USR1 USR2 ALRM TTIN TTOU
+trees='[]'
 while read -r json ids; do trees=$json pids=$ids; done
-[ -z "$pids" ] || "$RUNTIME" \${ENTRY:+"$ENTRY"} __stop "$trees" || kill -s KILL -- $pids`;
+[ "$trees" = '[]' ] || "$RUNTIME" \${ENTRY:+"$ENTRY"} __stop "$trees" || kill -s KILL -- $pids`;
 
 /** Stops child programs if mokv dies. It blocks on a pipe that the kernel closes no matter how mokv exits. */
 export class Watchdog {
-  readonly #trees = new Set<GuardedTree>();
+  /** By marker. */
+  readonly #trees = new Map<string, GuardedTree>();
   readonly #shell = new HelperShell(script, {
     detached: true,
     env: childEnvironment({ RUNTIME: process.execPath, ENTRY: isSea() ? '' : process.argv[1] }),
   });
 
+  /** Replaces any tree that has the same marker. */
   guard(tree: GuardedTree): Disposable {
-    this.#trees.add(tree);
+    this.#trees.set(tree.marker, tree);
     this.#publish();
     return {
       [Symbol.dispose]: () => {
-        this.#trees.delete(tree);
+        if (this.#trees.get(tree.marker) !== tree) return;
+        this.#trees.delete(tree.marker);
         this.#publish();
       },
     };
@@ -40,8 +44,10 @@ export class Watchdog {
   }
 
   #publish(): void {
-    const trees = [...this.#trees];
-    const pids = trees.map(({ pid, isGroupLeader }) => (isGroupLeader ? -pid : pid));
+    const trees = [...this.#trees.values()];
+    const pids = trees.flatMap(({ pid, isGroupLeader }) =>
+      pid ? (isGroupLeader ? -pid : pid) : [],
+    );
     this.#shell.writeLine([JSON.stringify(trees), ...pids].join(' '));
   }
 }

@@ -48,6 +48,16 @@ process.on('SIGTERM', () => { log('TERM'); if (!process.env.STUBBORN) setTimeout
 setInterval(() => {}, 1000);
 log('pid ' + process.pid);`;
 
+/** Makes mokv die inside the `spawn` call for job.sh, once the logger is running. */
+const dyingInSpawn = `const { ChildProcess } = require('child_process');
+const { spawn } = ChildProcess.prototype;
+ChildProcess.prototype.spawn = function (options) {
+  const result = spawn.call(this, options);
+  if (!options.args.join().includes('job.sh')) return result;
+  while (require('fs').statSync(__dirname + '/log').size === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  process.kill(process.pid, 'SIGKILL');
+};`;
+
 beforeEach(async () => {
   home = mkdtempSync(join(node.home, 'test-'));
   testCount += 1;
@@ -174,6 +184,12 @@ describe.each(Object.entries(commands))('mokv %s', (_name, command) => {
     const { pid } = start(`${command()} ./job.sh`);
     await untilStarted();
     process.kill(-pid, 'SIGKILL');
+    await expect.poll(events).toEqual(['TERM', 'exit']);
+  });
+
+  it('leaves nothing running if it dies before it learns the PID of the program', async () => {
+    save('die.cjs', dyingInSpawn);
+    start(`${command()} ./job.sh`, { NODE_OPTIONS: `--require ${join(home, 'die.cjs')}` });
     await expect.poll(events).toEqual(['TERM', 'exit']);
   });
 });
