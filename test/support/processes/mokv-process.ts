@@ -214,7 +214,7 @@ export class NodeProcess {
     });
   }
 
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+  signal(signal: NodeJS.Signals): void {
     this.#child?.kill(signal);
   }
 

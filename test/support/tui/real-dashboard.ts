@@ -69,7 +69,9 @@ export class RealDashboard implements AsyncDisposable {
   }
 
   async pid(): Promise<number> {
-    return Number(await readFile(this.#pidFile, 'utf8'));
+    const pid = Number(await readFile(this.#pidFile, 'utf8'));
+    if (pid > 1) return pid;
+    throw new Error('the dashboard has not written its PID yet');
   }
 
   text(): string {

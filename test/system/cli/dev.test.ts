@@ -48,7 +48,7 @@ it('a temporary three-node cluster enforces permissions, reports a dead node and
   if (process.platform === 'linux') {
     expect(await readFile(`/proc/${pids[0]}/comm`, 'utf8')).toBe('mokv\n');
   }
-  process.kill(pids[1] ?? 0, 'SIGKILL');
+  process.kill(pids[1] ?? expect.unreachable(), 'SIGKILL');
   await until('the report', () => dev.stderr().includes('n2 was killed by SIGKILL') || undefined);
   expect(await run('get', 'a')).toMatchObject({ code: 0, stdout: '1' });
 
@@ -61,7 +61,7 @@ it('a temporary three-node cluster enforces permissions, reports a dead node and
 it('a manually restarted node keeps its data after all other nodes exit', async () => {
   const dev = await start(['--nodes', '2']);
   const pids = [...dev.stderr().matchAll(/\(pid (\d+)\)/g)].map(([, pid]) => Number(pid));
-  process.kill(pids[0] ?? 0, 'SIGKILL');
+  process.kill(pids[0] ?? expect.unreachable(), 'SIGKILL');
   const again = await until(
     'what starts it again',
     () => /n1 was killed.*--config-file (.*)\n/.exec(dev.stderr()) ?? undefined,
@@ -74,7 +74,7 @@ it('a manually restarted node keeps its data after all other nodes exit', async 
   const first = { ...rest, MOKV_ENDPOINTS: MOKV_ENDPOINTS.split(',')[0] ?? '' };
   try {
     await until('n1', async () => (await mokv(['status'], { env: first })).code === 0 || undefined);
-    process.kill(pids[1] ?? 0, 'SIGKILL');
+    process.kill(pids[1] ?? expect.unreachable(), 'SIGKILL');
     await until('the end', () => dev.stderr().includes('keeping its data in') || undefined);
     expect(
       await mokv(['dev', '--repl', '--nodes=1'], { env: { HOME: home, TMPDIR: home } }),

@@ -17,10 +17,6 @@ afterEach(async () => {
   await rm(home, { recursive: true });
 });
 
-function send(signal: NodeJS.Signals): void {
-  process.kill(node.pid ?? 0, signal);
-}
-
 describe('SIGHUP to a node', () => {
   it('applies reloadable settings, logs the others, and ignores invalid files', async () => {
     await node.start();
@@ -31,7 +27,7 @@ describe('SIGHUP to a node', () => {
     await node.start();
     await writeFile(file, 'log-level: debug\nwatches-max: 7\n');
     await node.run(['cert', 'server', '--force', '--host', '127.0.0.1']);
-    send('SIGHUP');
+    node.signal('SIGHUP');
     await node.logged('"logLevel":"debug","msg":"reloaded"');
     await node.logged('"keys":["watches-max"],"msg":"changed, and in force after');
     await node.logged('server certificate reloaded');
@@ -39,7 +35,7 @@ describe('SIGHUP to a node', () => {
 
     await appendFile(file, 'no-such-key: 1\n');
     await appendFile(join(home, '.mokv', 'policy.csv'), 'nonsense\n');
-    send('SIGHUP');
+    node.signal('SIGHUP');
     await node.logged('"msg":"not reloaded, the old one stays"');
     await node.logged(/config\.yaml:3.*"configuration not reloaded, the old one stays"/);
     await node.logged(/policy\.csv:\d+.*"not reloaded, the old one stays"/);
@@ -49,7 +45,7 @@ describe('SIGHUP to a node', () => {
   it('is deferred until startup completes', async () => {
     node.spawn();
     await node.logged('"msg":"starting"');
-    send('SIGHUP');
+    node.signal('SIGHUP');
     await node.logged('"msg":"reloaded"');
     expect(await node.end('SIGTERM')).toBe(0);
   });
@@ -65,8 +61,8 @@ it('SIGTERM immediately stops a node that is waiting for its hostname to resolve
 
 it('SIGUSR1 does not start the debugger, and SIGUSR2 is ignored', async () => {
   await node.start();
-  send('SIGUSR1');
-  send('SIGUSR2');
+  node.signal('SIGUSR1');
+  node.signal('SIGUSR2');
   // Signal delivery is unordered, so make a request to confirm that the node has handled both.
   expect(await node.run(['set', 'a', '1'])).toMatchObject({ code: 0 });
   expect(await node.end('SIGTERM')).toBe(0);

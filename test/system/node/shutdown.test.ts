@@ -64,7 +64,7 @@ describe('a graceful shutdown', () => {
   it('continues after a second signal', async () => {
     const leader = await cluster.leader();
     const code = leader.end('SIGTERM');
-    process.kill(leader.pid ?? 0, 'SIGINT');
+    leader.signal('SIGINT');
     expect(await code).toBe(0);
     expect(leader.log).toContain('"msg":"leadership handed over"');
     await leader.start();

@@ -135,7 +135,7 @@ describe('audit-file', () => {
     expect(await recordOf('KV/Set', file)).toMatchObject({ object: { key: 'app/a' } });
     await rename(file, `${file}.2`);
     await node.run(['cert', 'server', '--force', '--host', '127.0.0.1']);
-    process.kill(node.pid ?? 0, 'SIGHUP');
+    node.signal('SIGHUP');
     await recordOf('node/ReloadCertificate', file);
   });
 
