@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { tracingChannel } from 'node:diagnostics_channel';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
@@ -142,13 +143,14 @@ describe('a watch', () => {
 
 describe('the channel mokv:call', () => {
   const channel = tracingChannel<string, CallRecord & { error?: unknown }>('mokv:call');
-  const seen: unknown[] = [];
+  // The channel also carries the calls of locks that earlier tests in this process still hold.
+  const own = new AsyncLocalStorage<unknown[]>();
   const subscribers = {
-    start: ({ method, key }: CallRecord) => seen.push(['start', method, key]),
+    start: ({ method, key }: CallRecord) => own.getStore()?.push(['start', method, key]),
     end: () => undefined,
     asyncStart: () => undefined,
-    asyncEnd: ({ method }: CallRecord) => seen.push(['end', method]),
-    error: ({ error }: { error?: unknown }) => seen.push(error),
+    asyncEnd: ({ method }: CallRecord) => own.getStore()?.push(['end', method]),
+    error: ({ error }: { error?: unknown }) => own.getStore()?.push(error),
   };
   afterEach(() => {
     channel.unsubscribe(subscribers);
@@ -157,9 +159,12 @@ describe('the channel mokv:call', () => {
   it('publishes each call', async () => {
     const client = context.client();
     channel.subscribe(subscribers);
-    await client.set('a', '1');
-    await client.get('b').catch(() => undefined);
-    await client.count({ prefix: 'a' });
+    const seen: unknown[] = [];
+    await own.run(seen, async () => {
+      await client.set('a', '1');
+      await client.get('b').catch(() => undefined);
+      await client.count({ prefix: 'a' });
+    });
     expect(seen).toMatchObject([
       ['start', 'set', 'a'],
       ['end', 'set'],
