@@ -9,7 +9,7 @@ import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { runCommand } from '../../support/cli/command-run.ts';
 import { corruptValue, newestFileIn } from '../../support/processes/broken-node.ts';
 import { currentProgram, type NodeProcess } from '../../support/processes/mokv-process.ts';
-import { createGossipCluster } from '../../support/processes/node-clusters.ts';
+import { createGossipCluster, stableLeader } from '../../support/processes/node-clusters.ts';
 import { PortForward } from '../../support/processes/port-forward.ts';
 import {
   hasReleased,
@@ -63,6 +63,8 @@ const situations: Situation[] = [
   { name: 'frozen', cause: async ({ n3 }) => n3.signal('SIGSTOP'), ...unreachable, endpoint: 1 },
   {
     name: 'partitioned, queried directly',
+    // n3 can still open connections, so if it won an election, the cluster would be healthy again.
+    setup: { n3Flags: stableLeader },
     cause: async ({ links }) => links[2]?.close(),
     code: 'partitioned',
     state: 'partitioned',
@@ -272,6 +274,7 @@ it('wait --nodes waits for the replay of a node that only the leader can reach',
 
 interface Setup {
   readonly flags?: readonly string[];
+  readonly n3Flags?: readonly string[];
   /** The commit that the nodes run at first. */
   readonly release?: string;
 }
@@ -279,7 +282,7 @@ interface Setup {
 type Cluster = Awaited<ReturnType<typeof startCluster>>;
 
 /** Peers reach each node through its link, and clients reach it directly. */
-async function startCluster({ flags = [], release }: Setup = {}) {
+async function startCluster({ flags = [], n3Flags = [], release }: Setup = {}) {
   const home = await mkdtemp(join(tmpdir(), 'mokv-diagnosis-'));
   const created = await createGossipCluster(home, flags);
   const links = await Promise.all(
@@ -295,6 +298,7 @@ async function startCluster({ flags = [], release }: Setup = {}) {
         node.endpoint,
       ],
       ...['--founders', 'n1,n2,n3', '--start-join-addrs', seeds],
+      ...(index === 2 ? n3Flags : []),
     ),
   );
   onTestFinished(async () => {
