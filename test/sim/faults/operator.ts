@@ -284,9 +284,11 @@ export class Operator implements Intentions {
 
   /** Whether the machine cannot vote because its disk is corrupted, wiped or outdated, or is about to be removed. */
   #isLost(id: string, configuration: Configuration): boolean {
-    const { condition, isBlank, isOnEarlierDisk, root, process } = this.#machine(id);
+    const { condition, isCorrupted, isBlank, isOnEarlierDisk, root, process } = this.#machine(id);
     return (
       condition === 'corrupted' ||
+      // Only a start shows whether the node survives the corruption.
+      (isCorrupted && condition !== 'up') ||
       isBlank ||
       isOnEarlierDisk ||
       recordsOtherDirectory(configuration, id, directoryIdOf(root)) ||
