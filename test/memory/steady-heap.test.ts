@@ -40,10 +40,10 @@ async function run(load: string, heapMebibytes: number, garbageMebibytes?: numbe
   return JSON.parse(stdout);
 }
 
-/** Allocates medium-lived objects and records the peak size of each heap space. */
-const objects = `
-  const live = new Array(500_000);
-  for (let count = 0; count < 4_000_000; count += 1) {
+/** Allocates `total` objects, keeps the newest `kept`, and records the peak size of each heap space. */
+const objects = (kept: number, total: number): string => `
+  const live = new Array(${kept});
+  for (let count = 0; count < ${total}; count += 1) {
     live[count % live.length] = { count, list: [count] };
     if (count % 10_000 > 0) continue;
     await look();
@@ -80,11 +80,17 @@ const briefObjects = `
   result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
 `;
 
-it('keeps both generations smaller than V8 would', async () => {
-  const [steady, plain] = await Promise.all([run(objects, 4096, 1024), run(objects, 4096)]);
-  // By default, V8 grows the new space to 64 or 128 MiB, varying between runs.
+it('keeps the young generation smaller than V8 would', async () => {
+  const load = objects(20_000, 40_000_000);
+  const [steady, plain] = await Promise.all([run(load, 4096, 1024), run(load, 4096)]);
+  // By default, V8 grows the new space to 64 MiB or more, varying between runs.
   expect(plain.new_space).toBeGreaterThanOrEqual(64 * mebibyte);
   expect(steady.new_space).toBeLessThan(64 * mebibyte);
+});
+
+it('keeps the old generation smaller than V8 would', async () => {
+  const load = objects(500_000, 8_000_000);
+  const [steady, plain] = await Promise.all([run(load, 4096, 1024), run(load, 4096)]);
   expect(steady.old_space).toBeLessThan(plain.old_space * 0.75);
 });
 

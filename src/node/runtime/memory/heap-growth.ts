@@ -54,10 +54,10 @@ const limits = {
 
 const v8Version = Number.parseFloat(process.versions.v8);
 /**
- * Only V8 13.6 has a flag for counting buffers toward its heap limit. Earlier versions never count them; later ones
- * always do.
+ * V8 13.6 to 14.6 (Node.js 24 to 26) count buffers toward the heap limit only if a flag is set. Earlier versions never
+ * count them, and later ones are assumed to always count them.
  */
-const hasAccountingFlag = v8Version === 13.6;
+const hasAccountingFlag = v8Version >= 13.6 && v8Version <= 14.6;
 
 /**
  * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
