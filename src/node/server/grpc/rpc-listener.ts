@@ -185,8 +185,11 @@ class PendingConnection {
     const socket = this.#socket;
     let hello = firstOfHello;
     const read = (): void => {
-      const more: Buffer | null = hello.length < limits.helloBytesMax ? socket.read() : null;
-      if (more !== null) hello = Buffer.concat([hello, more]);
+      while (hello.length < limits.helloBytesMax) {
+        const more: Buffer | null = socket.read();
+        if (more === null) return;
+        hello = Buffer.concat([hello, more]);
+      }
     };
     socket.on('readable', read);
     read();
