@@ -107,7 +107,8 @@ export async function loadAuthority(
   return {
     name,
     keyId: keyId ?? (await keyIdOf(publicKey)),
-    key: await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign']),
+    // Extractable, because CRLs are signed with a KeyObject made from this key.
+    key: await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, true, ['sign']),
     notAfter: notAfterOf(certificate),
     certificate,
   };
