@@ -2,8 +2,8 @@
 #   npm run package && podman build --format docker -t mokv .
 #   npm run package && docker build -f Containerfile -t mokv .
 
-# This stage only provides the C and C++ libraries; no commands run in it.
-ARG LIBRARIES=debian:12-slim
+# This stage only provides the C and C++ libraries; no commands run in it. Debian's own image lacks libatomic.
+ARG LIBRARIES=docker.io/library/node:26-bookworm-slim
 FROM ${LIBRARIES} AS libraries
 
 FROM scratch
@@ -14,6 +14,7 @@ COPY --from=libraries \
   /lib/x86_64-linux-gnu/libgcc_s.so.1 \
   /lib/x86_64-linux-gnu/libm.so.6 \
   /lib/x86_64-linux-gnu/libpthread.so.0 \
+  /usr/lib/x86_64-linux-gnu/libatomic.so.1 \
   /usr/lib/x86_64-linux-gnu/libstdc++.so.6 \
   /lib/x86_64-linux-gnu/
 COPY --from=libraries /usr/share/doc/libc6/copyright /usr/share/doc/libc6/

@@ -20,7 +20,6 @@ const sharedWorkers = {
   execArgv: [
     '--import=./test/support/setup/load-modules.ts',
     '--conditions=mokv-source',
-    '--no-deprecation',
     // With V8's defaults, almost a third of the CPU time goes to garbage collection and to optimizing short-lived code.
     '--min-semi-space-size=32',
     '--initial-old-space-size=256',
@@ -119,8 +118,6 @@ export default defineConfig({
     alias: [{ find: /^mokv$/, replacement: `${import.meta.dirname}/src/client/index.ts` }],
   },
   test: {
-    // grpc-js triggers the DEP0123 warning for every endpoint that is an IP address.
-    execArgv: ['--no-deprecation'],
     // By default, Vitest leaves one CPU idle, which is half of a two-core machine. The `npm test` suites are light and
     // often wait, so extra workers improve utilization.
     maxWorkers: process.env.npm_lifecycle_event === 'test' ? 4 : '100%',

@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       # A day has more seconds than a run has seeds, so no night repeats another. A failure prints its seed.
       - run: npm run simulate -- --seed "$(date +%s)" --seeds 500 --minutes 5 --jobs "$(nproc)"
@@ -48,6 +48,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run test:leaks

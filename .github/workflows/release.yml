@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run package -- --all --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v7

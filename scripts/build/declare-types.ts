@@ -76,7 +76,7 @@ function pruneMessageTypes(declarations: string): string {
     .replaceAll(codecs, '')
     .replaceAll(/^( +)class (\w+) implements \w+ \{/gm, '$1interface $2 {')
     .replaceAll(/^( +)public /gm, '$1');
-  for (let last = ''; rest !== last; ) {
+  for (let last = ''; rest !== last;) {
     last = rest;
     const referenced = new Set([...rest.matchAll(/\.(\w+)/g)].map(([, name]) => name));
     rest = rest

@@ -1,13 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  readFileSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/commands/shared/nodes/node-flags.ts';
@@ -27,9 +19,6 @@ export type Architecture = keyof typeof architectures;
 export function addonPath(architecture: Architecture): string {
   return `node_modules/classic-level/prebuilds/${architectures[architecture].addon}`;
 }
-
-/** The sentinel that Node checks in its own binary to detect an injected application. */
-const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /**
  * Builds a single executable from Node and dist/ at `path`, and returns its licenses and SBOM. `scratch` must be an
@@ -52,23 +41,17 @@ export async function writeExecutable(
     ...assetsIn(scratch, ['classic-level.cjs', 'proto.json']),
     'classic-level.node': resolve(addonPath(architecture)),
   };
+  const node = fetchNode(architecture, scratch);
   const config = {
     main: 'main.cjs',
-    output: 'blob',
+    executable: join(node, 'bin/node'),
+    output: resolve(path),
     disableExperimentalSEAWarning: true,
     execArgv: nodeFlags,
     assets,
   };
   writeFileSync(inScratch('sea.json'), JSON.stringify(config));
-  const quiet = { stdio: 'pipe' } as const;
-  execFileSync(process.execPath, ['--experimental-sea-config', 'sea.json'], {
-    ...quiet,
-    cwd: scratch,
-  });
-  const node = fetchNode(architecture, scratch);
-  copyFileSync(join(node, 'bin/node'), path);
-  const inject = [path, 'NODE_SEA_BLOB', inScratch('blob'), '--sentinel-fuse', fuse];
-  execFileSync(process.execPath, ['node_modules/postject/dist/cli.js', ...inject], quiet);
+  execFileSync(process.execPath, ['--build-sea', 'sea.json'], { stdio: 'pipe', cwd: scratch });
   chmodSync(path, 0o755);
   const native = nativeComponents(node);
   const licenses = joinLicenses([

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { etcdserverpb as pb } from './gen/etcd.js';
 
 describe('IDs in etcd messages', () => {
-  it('keep all 64 bits', () => {
+  it('keep all 64 bits', async () => {
     const property = fc.property(
       fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
       fc.maxSafeInteger(),
@@ -14,7 +14,7 @@ describe('IDs in etcd messages', () => {
         ).toMatchObject(message);
       },
     );
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it.each(['08ff', `08${'ff'.repeat(10)}01`])('are rejected if unterminated: %s', (hex) => {

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeMessageFrame, MessageSplitter } from './message-frame.ts';
 
 describe('MessageSplitter', () => {
-  it('reassembles messages from frames split at any offset', () => {
+  it('reassembles messages from frames split at any offset', async () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(messages, cuts, (sent, lengths) => {
         const received: string[] = [];
         const splitter = new MessageSplitter((message) => received.push(hex(message)));

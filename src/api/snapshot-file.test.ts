@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
 import { mokv } from './gen/messages.js';
@@ -92,7 +92,7 @@ describe('a snapshot file', () => {
     const whole = await readFile(path);
     const positions = fc.integer({ min: 0, max: whole.length - 1 });
     await fc.assert(
-      fc.asyncProperty(positions, fc.integer({ min: 0, max: 7 }), async (at, bit) => {
+      fc.property(positions, fc.integer({ min: 0, max: 7 }), async (at, bit) => {
         const damaged = Buffer.from(whole);
         damaged[at] = (damaged[at] ?? 0) ^ (1 << bit);
         await writeFile(path, damaged);

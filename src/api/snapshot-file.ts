@@ -136,7 +136,7 @@ async function* toBlocks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buff
   const block = Buffer.allocUnsafeSlow(limits.unsyncedBytesMax);
   let used = 0;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const copied = bufferOf(chunk).copy(block, used, at);
       at += copied;
       used += copied;

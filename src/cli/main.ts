@@ -10,8 +10,7 @@ if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 1
   );
   process.exitCode = 1;
 } else {
-  // Hide deprecation warnings from users; developers still see them in tests. TLS emits DEP0123 for every endpoint that
-  // is an IP address.
+  // Hide deprecation warnings from users; developers still see them in tests.
   process.noDeprecation = true;
   // Commands finish by calling process.exit. If the event loop drains first, a promise never settled, so exit with 13,
   // as Node.js does for an unsettled top-level await.

@@ -142,7 +142,7 @@ describe('a watch', () => {
 });
 
 describe('the channel mokv:call', () => {
-  const channel = tracingChannel<string, CallRecord & { error?: unknown }>('mokv:call');
+  const channel = tracingChannel<CallRecord & { error?: unknown }>('mokv:call');
   // The channel also carries the calls of locks that earlier tests in this process still hold.
   const own = new AsyncLocalStorage<unknown[]>();
   const subscribers = {

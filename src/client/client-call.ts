@@ -13,7 +13,7 @@ export interface CallRecord {
 }
 
 /** A Node.js diagnostics channel for tracers such as OpenTelemetry. Has no overhead without subscribers. */
-const callChannel = tracingChannel<string, CallRecord>('mokv:call');
+const callChannel = tracingChannel<CallRecord>('mokv:call');
 
 /**
  * Wraps a public client method: validates its options, publishes a trace record, and throws a separate error instance

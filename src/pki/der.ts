@@ -24,7 +24,7 @@ export const derTags = {
 /** Splits bytes into consecutive DER values. @throws CONFIG if the bytes are not DER. */
 export function derValues(bytes: Buffer): DerValue[] {
   const values: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const value = derValueAt(bytes, at);
     values.push(value);
     at += value.whole.length;

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ChurningMap } from './churning-map.ts';
 
 describe('ChurningMap', () => {
-  it('has the same entries as a Map, in the same order', () => {
+  it('has the same entries as a Map, in the same order', async () => {
     const step = fc.record({ key: fc.nat(20), isDelete: fc.boolean(), value: fc.nat() });
     const steps = fc.array(step, { maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (list) => {
         const map = new Map<number, number>();
         const churning = new ChurningMap<number, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { escapeBytes, escapeLine } from './escape-control.ts';
 
@@ -17,8 +17,8 @@ describe('escapeBytes', () => {
     expect(escapeBytes(Buffer.from([0x41, 0xc3, 0x28, 0xff, 0x0a]))).toBe('A\\xc3(\\xff\n');
   });
 
-  it('never emits terminal control sequences', () => {
-    fc.assert(
+  it('never emits terminal control sequences', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(escapeBytes(bytes)).not.toMatch(/[^\P{Cc}\n\t]/u);
       }),

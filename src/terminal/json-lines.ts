@@ -13,7 +13,7 @@ const wordOrSpaces = /[^ \t\r\n"[\]{},:]+|\s+/y;
 
 function tokenize(text: string, starts = /[^ \t\r\n]/g): string[] {
   const tokens: string[] = [];
-  for (const scanner = new JsonScanner(text, starts); scanner.next(); ) {
+  for (const scanner = new JsonScanner(text, starts); scanner.next();) {
     scanner.extend(wordOrSpaces);
     tokens.push(scanner.token);
   }
@@ -45,7 +45,7 @@ export function* jsonLines(
 ): Generator<Line, void> {
   const tokens = tokenize(json);
   let depth = 0;
-  for (let start = 0; start < tokens.length; ) {
+  for (let start = 0; start < tokens.length;) {
     if (closes(tokens[start])) depth -= 1;
     const indent = Math.min(2 * depth, limits.indentCells, Math.floor(width / 2));
     const end = lineEnd(tokens, start, Math.min(width, lineCells) - indent);

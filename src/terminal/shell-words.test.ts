@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasBareJson, joinCommands, splitText } from './shell-words.ts';
 
@@ -58,11 +58,11 @@ describe('splitText', () => {
     ]);
   });
 
-  it('round-trips arbitrary words', () => {
+  it('round-trips arbitrary words', async () => {
     const words = fc.array(fc.array(fc.string({ unit: 'binary' }), { minLength: 1 }), {
       minLength: 1,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(words, (commands) => {
         const line = joinCommands(commands);
         expect(line).not.toContain('\n');

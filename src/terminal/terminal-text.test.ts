@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clip, padTo, printable, widthOf, wrapLine } from './terminal-text.ts';
 
@@ -18,8 +18,8 @@ describe('printable', () => {
     expect(printable(text, of)).toBe(shown);
   });
 
-  it('leaves no control or bidirectional characters', () => {
-    fc.assert(
+  it('leaves no control or bidirectional characters', async () => {
+    await fc.assert(
       fc.property(anyText, charset, (text, of) => {
         const shown = printable(text, of);
         expect(shown).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Variation_Selector}]/u);
@@ -44,8 +44,8 @@ describe('clip and padTo', () => {
     ]);
   });
 
-  it('never exceed the width, and padTo fills it exactly', () => {
-    fc.assert(
+  it('never exceed the width, and padTo fills it exactly', async () => {
+    await fc.assert(
       fc.property(anyText, fc.nat(60), charset, (text, width, of) => {
         const shown = printable(text, of);
         expect(widthOf(clip(shown, width, of))).toBeLessThanOrEqual(width);
@@ -55,8 +55,8 @@ describe('clip and padTo', () => {
   });
 });
 
-it('wraps a text without losing any of it', () => {
-  fc.assert(
+it('wraps a text without losing any of it', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'grapheme', maxLength: 200 }),
       fc.integer({ min: 4, max: 40 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { textOf } from './styled-text.ts';
 import { valueDiff } from './value-diff.ts';
@@ -52,9 +52,9 @@ it('compares binary values as hex dumps', () => {
   );
 });
 
-it('reports every difference', () => {
+it('reports every difference', async () => {
   const values = fc.string({ unit: fc.constantFrom(...'[],1 \t\r\n\0'), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, values, (before, after) => {
       const isReported = diff(before, after).some((line) => /^[-+]|trailing newline/.test(line));
       expect(isReported).toBe(before !== after);

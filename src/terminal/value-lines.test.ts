@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { textOf } from './styled-text.ts';
 import { widthOf } from './terminal-text.ts';
@@ -47,9 +47,9 @@ describe('JSON', () => {
     ]);
   });
 
-  it('is detected from any prefix, and only its whitespace changes', () => {
+  it('is detected from any prefix, and only its whitespace changes', async () => {
     const documents = fc.array(fc.jsonValue()).map((one) => JSON.stringify(one));
-    fc.assert(
+    await fc.assert(
       fc.property(documents, fc.nat(), (json, cut) => {
         const bytes = 1 + (cut % (json.length - 1));
         expect(resolveValueFormat(value(json, bytes), 'auto')).toBe('json');
@@ -103,9 +103,9 @@ it('a value truncated mid-character omits that character', () => {
   expect(texts(value('ab値', 4))).toEqual(['ab', '(the first 4 of 5 bytes)']);
 });
 
-it('no line is too wide, or holds a control character', () => {
+it('no line is too wide, or holds a control character', async () => {
   const values = fc.oneof(fc.uint8Array(), fc.json({ stringUnit: 'binary' }));
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(...valueFormats), fc.nat(80), (one, format, width) => {
       for (const line of texts(value(one), width, format)) {
         expect(widthOf(line)).toBeLessThanOrEqual(width);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { render } from 'ink';
 import { createElement } from 'react';
 import { expect, it } from 'vitest';
@@ -85,7 +85,7 @@ it('keeps every border in place, whatever width the terminal gives the text', as
     fc.string({ unit: 'binary', maxLength: 1 }).filter((one) => !/[─-╿]/.test(one)),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.string({ unit: piece, minLength: 1, maxLength: 12 }),
       fc.constantFrom(...overlays),
       fc.constantFrom(0, 1, 2),

@@ -6,6 +6,7 @@ import { credentials, loadPackageDefinition, status } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
+import { tlsChannelOptions } from '../support/tls-channel-options.ts';
 
 const proto = fileURLToPath(new URL('fixtures/go-mokv.proto', import.meta.url));
 let home: string;
@@ -71,8 +72,10 @@ async function clientOf(user: string): Promise<GenericClient> {
     await read(`${user}-client.pem`),
   );
   const { api } = loadPackageDefinition(loadSync(proto, { keepCase: true, defaults: true }));
-  const { KV } = api as unknown as { KV: new (address: string, tls: unknown) => Stub };
-  const stub = new KV(node.endpoint, tls);
+  const { KV } = api as unknown as {
+    KV: new (address: string, tls: unknown, options: object) => Stub;
+  };
+  const stub = new KV(node.endpoint, tls, tlsChannelOptions);
   return {
     call: (method, request) =>
       new Promise((resolve, reject) => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import type { api } from '../../src/api/gen/messages.js';
 import { kvService, type Method } from '../../src/api/services.ts';
+import { tlsChannelOptions } from './tls-channel-options.ts';
 
 /** A gRPC channel with the certificates in `home`, for tests that need single calls without retries. */
 export class RawClient {
@@ -20,7 +21,8 @@ export class RawClient {
       read(`${user}-client-key.pem`),
       read(`${user}-client.pem`),
     );
-    this.channel = new Client(endpoint, tls);
+    const options = endpoint.startsWith('mokv:') ? {} : tlsChannelOptions;
+    this.channel = new Client(endpoint, tls, options);
   }
 
   set(key: string, value: string | Uint8Array): Promise<unknown> {

@@ -156,7 +156,7 @@ export class ClusterClient {
     const options = { patienceMs: limits.leaderMs, ...withSharedDeadline(call) };
     const perfDeadline =
       options.perfDeadline ?? performance.now() + (options.patienceMs ?? limits.leaderMs);
-    for (let waitMs: number = limits.absentMs; ; ) {
+    for (let waitMs: number = limits.absentMs; ;) {
       try {
         const request = { ...member, waitMs };
         await this.#calls.unary(clusterService.addMember, request, callKinds.leaderChange, options);

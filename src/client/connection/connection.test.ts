@@ -49,7 +49,7 @@ beforeEach(async () => {
   server.on('session', () => {
     sessions += 1;
   });
-  server.on('stream', (stream, headers) => answer(stream, headers));
+  server.on('stream', (stream: ServerHttp2Stream, headers) => answer(stream, headers));
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -17,7 +17,7 @@ beforeEach(async () => {
   pings = 0;
   const server = createServer();
   server.on('session', (own) => own.on('ping', () => (pings += 1)));
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     served = stream.on('error', () => undefined);
     stream.respond();
   });

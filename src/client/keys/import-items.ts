@@ -87,7 +87,7 @@ export async function importItems(
     if (rest.length > 0 && rest.length < part.length) await send(rest, onSent);
   };
   try {
-    for (let part = suppressUnhandled(parts.next()); ; ) {
+    for (let part = suppressUnhandled(parts.next()); ;) {
       let next: typeof part | undefined;
       // Prefetch the next batch while the server processes the current one. Prefetching starts only after the current
       // batch is sent, to avoid delaying the send.

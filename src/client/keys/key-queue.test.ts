@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyQueue } from './key-queue.ts';
 
@@ -60,7 +60,7 @@ describe('KeyQueue', () => {
     expect(namesOf(queue.take(9, 9))).toEqual(['a1', 'a2', 'a3', 'a4']);
   });
 
-  it('preserves per-key order under any sequence of operations', () => {
+  it('preserves per-key order under any sequence of operations', async () => {
     const steps = fc.array(
       fc.oneof(
         fc.record({ do: fc.constant('push' as const), key: fc.constantFrom('a', 'b', 'c') }),
@@ -70,7 +70,7 @@ describe('KeyQueue', () => {
       ),
       { maxLength: 60 },
     );
-    fc.assert(fc.property(steps, (list) => replay(list)));
+    await fc.assert(fc.property(steps, (list) => replay(list)));
   });
 
   it('removes many jobs at a constant cost for each', () => {

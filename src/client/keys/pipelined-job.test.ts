@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { JobSet } from './pipelined-job.ts';
 
@@ -8,9 +8,9 @@ interface Job {
 }
 
 describe('JobSet', () => {
-  it('holds the jobs that were added and not deleted, each once', () => {
+  it('holds the jobs that were added and not deleted, each once', async () => {
     const steps = fc.array(fc.record({ name: fc.nat(9), isDelete: fc.boolean() }));
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (list) => {
         const jobs = Array.from({ length: 10 }, (_, name): Job => ({ name, index: undefined }));
         const set = new JobSet<Job>();

@@ -36,7 +36,7 @@ export async function* readHistory(
   const { revision } = await readRange(calls, range, { ...options, limit: 1, keysOnly: true });
   const from = options.fromRevision || 1;
   let oldestAtFirst: number | undefined;
-  for (let oldest = from; ; ) {
+  for (let oldest = from; ;) {
     const recent = replay(watches, range, { ...options, fromRevision: oldest }, revision);
     try {
       const first = await recent.next().catch(oldestRevisionOf);

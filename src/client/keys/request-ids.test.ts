@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RequestIds } from './request-ids.ts';
 
@@ -25,8 +25,8 @@ describe('RequestIds', () => {
     expect(ids.open()).toEqual({ client: 'me.2', sequence: 2 });
   });
 
-  it('reports the lowest open ID regardless of closing order', () => {
-    fc.assert(
+  it('reports the lowest open ID regardless of closing order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(600), { nil: 'open' as const })), (steps) => {
         const ids = new RequestIds('me');
         const open = new Set<number>();

@@ -3,7 +3,7 @@ import { chmod, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
 import { parseConfigText, readConfigFile } from './config-file.ts';
@@ -172,10 +172,10 @@ describe('parseConfigText', () => {
 });
 
 describe('the parser of the configuration file', () => {
-  it('round-trips quoted strings with their line numbers', () => {
+  it('round-trips quoted strings with their line numbers', async () => {
     const keys = fc.uniqueArray(fc.stringMatching(/^[a-z][a-z-]{0,12}$/), { maxLength: 8 });
     const texts = fc.array(fc.string({ maxLength: 20 }), { minLength: 8, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, texts, (names, values) => {
         const lines = names.map((key, at) => `"${key}": ${JSON.stringify(values[at])}`);
         expect(parseConfigText(lines.join('\n'), 'f')).toEqual(
@@ -185,7 +185,7 @@ describe('the parser of the configuration file', () => {
     );
   });
 
-  it('returns entries or throws CONFIG for any input', () => {
+  it('returns entries or throws CONFIG for any input', async () => {
     const part = fc.constantFrom(
       'a',
       ': ',
@@ -201,7 +201,7 @@ describe('the parser of the configuration file', () => {
       '#',
       '|',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: part, maxLength: 30 }), (text) => {
         try {
           expect(parseConfigText(text, 'f')).toBeInstanceOf(Array);

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readKeyFile, writeKeyFile } from './key-file.ts';
 import { Keyring } from './transport/keyring.ts';
@@ -45,7 +45,7 @@ describe('readKeyFile', () => {
       .chain((length) => fc.uint8Array({ minLength: length, maxLength: length }));
     const keys = fc.array(key, { minLength: 1, maxLength: 16 });
     await fc.assert(
-      fc.asyncProperty(keys, async ([first = one, ...others]) => {
+      fc.property(keys, async ([first = one, ...others]) => {
         await writeKeyFile(path, new Keyring([first, ...others]));
         const read = (await readKeyFile(path)).keys;
         expect(read.map((each) => [...each])).toEqual([first, ...others].map((each) => [...each]));
@@ -65,7 +65,7 @@ describe('readKeyFile', () => {
       fc.json(),
     );
     await fc.assert(
-      fc.asyncProperty(texts, async (text) => {
+      fc.property(texts, async (text) => {
         await put(text);
         const outcome = await readKeyFile(path).catch((error: unknown) => error);
         if (!(outcome instanceof Keyring)) {

@@ -1,7 +1,7 @@
 import { appendFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { endpoint } from '../../../test/support/gossip/arbitrary-gossip.ts';
 import type { MokvError } from '../../shared/errors.ts';
@@ -137,7 +137,7 @@ describe('openSerfSnapshot', () => {
       selector: ([text]) => text,
     });
     await fc.assert(
-      fc.asyncProperty(members, async (list) => {
+      fc.property(members, async (list) => {
         await rm(path, { force: true });
         await write(list.map(([text, to]) => ({ type: 'alive', name: text, endpoint: to })));
         const { restored } = await open();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listed } from '../../../test/support/kv/store-model.ts';
 import { scaledRuns } from '../../../test/support/run-length.ts';
@@ -35,8 +35,8 @@ describe('leases with many keys', () => {
     leaseId.map((id): Command[] => [{ type: 'revokeLease', leaseId: id }]),
   );
 
-  it('track and delete exactly their attached keys after any range deletes', () => {
-    fc.assert(
+  it('track and delete exactly their attached keys after any range deletes', async () => {
+    await fc.assert(
       fc.property(fc.array(batch, { minLength: 3, maxLength: 6 }), (batches) => {
         const store = new Store();
         const apply = (commands: Command[]) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
@@ -7,8 +7,8 @@ import { encodeBatch } from './commands/command-codec.ts';
 import { estimateMinFootprint, itemFootprint, withLeases } from './footprint.ts';
 import { Store } from './store.ts';
 
-it('is the same on a node that starts from a snapshot, whatever was applied', () => {
-  fc.assert(
+it('is the same on a node that starts from a snapshot, whatever was applied', async () => {
+  await fc.assert(
     fc.property(arbitraryTimedBatches, (batches) => {
       const store = raiseVersion(new Store());
       for (const { timeMs, commands } of batches) {
@@ -33,9 +33,9 @@ it.each([
   expect(withLeases(item, 2, 1).bytes - item.bytes).toBe(1300);
 });
 
-it('is at least what the announced size of a backup implies, and not much more', () => {
+it('is at least what the announced size of a backup implies, and not much more', async () => {
   const items = fc.array(fc.tuple(fc.integer({ min: 1, max: 100 }), fc.nat(5000), fc.nat(1)));
-  fc.assert(
+  await fc.assert(
     fc.property(items, (all) => {
       const size = emptyBackupSize();
       let bytes = 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import {
@@ -32,24 +32,24 @@ describe('key ranges', () => {
     });
   });
 
-  it('of a prefix hold exactly the keys that start with it', () => {
-    fc.assert(
+  it('of a prefix hold exactly the keys that start with it', async () => {
+    await fc.assert(
       fc.property(key, key, (prefix, one) => {
         expect(contains(rangeOfPrefix(prefix), one)).toBe(one.startsWith(prefix));
       }),
     );
   });
 
-  it('of a key hold that key alone', () => {
-    fc.assert(
+  it('of a key hold that key alone', async () => {
+    await fc.assert(
       fc.property(key, key, (known, one) => {
         expect(contains(rangeOfKey(known), one)).toBe(one === known);
       }),
     );
   });
 
-  it('intersect in the keys that are in both', () => {
-    fc.assert(
+  it('intersect in the keys that are in both', async () => {
+    await fc.assert(
       fc.property(bounds, bounds, key, (a, b, one) => {
         const common = intersection(a, b);
         const isInBoth = contains(a, one) && contains(b, one);
@@ -58,8 +58,8 @@ describe('key ranges', () => {
     );
   });
 
-  it('cover another range only if they contain all its keys', () => {
-    fc.assert(
+  it('cover another range only if they contain all its keys', async () => {
+    await fc.assert(
       fc.property(bounds, bounds, key, (outer, inner, one: ByteString) => {
         // A precondition makes fast-check keep generating until it has 100 matching cases; otherwise it might find
         // none.

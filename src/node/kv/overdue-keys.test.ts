@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyAt, newStore } from '../../../test/support/kv/past-model.ts';
@@ -88,7 +88,7 @@ describe('a write that uses an overdue key', () => {
     expect(outcomes).toMatchObject([{ deleted: count - 1 }]);
   });
 
-  it('has the same outcome as if all overdue keys had been deleted first', () => {
+  it('has the same outcome as if all overdue keys had been deleted first', async () => {
     const property = fc.property(arbitraryTimedBatches, (batches) => {
       const [store, reference] = [newStore(), newStore(clusterVersions.wallClock)];
       const expireAll = { type: 'expire', keysMax: 1000 } as const;
@@ -104,7 +104,7 @@ describe('a write that uses an overdue key', () => {
       };
       expect(keysOf(store)).toBe(keysOf(reference));
     });
-    fc.assert(property, { numRuns: scaledRuns(300) });
+    await fc.assert(property, { numRuns: scaledRuns(300) });
   });
 });
 

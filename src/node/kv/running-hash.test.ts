@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AppliedHashes, emptyHash, extendHash } from './running-hash.ts';
 
@@ -11,8 +11,8 @@ describe('the running hash', () => {
     expect([first, second]).toEqual([2_243_844_065_794_216, 8_019_915_668_003_244]);
   });
 
-  it('is a safe integer, independent of the buffer offset', () => {
-    fc.assert(
+  it('is a safe integer, independent of the buffer offset', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), data, (hash, index, bytes) => {
         const shifted = new Uint8Array(bytes.length + 1);
         shifted.set(bytes, 1);
@@ -23,8 +23,8 @@ describe('the running hash', () => {
     );
   });
 
-  it('depends on every bit of the data, the index and the previous hash', () => {
-    fc.assert(
+  it('depends on every bit of the data, the index and the previous hash', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), data, fc.nat(), (hash, index, bytes, at) => {
         const all = [extendHash(hash, index, bytes)];
         all.push(extendHash(hash, index, Buffer.concat([bytes, Buffer.of(0)])));

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { raiseVersion } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText, bytesOf } from '../../shared/keys/byte-string.ts';
@@ -50,7 +50,7 @@ it.each([stage, finish])('supports only values in older cluster versions: $type'
   expect(apply(new Store(), command)).toMatchObject({ reason: 'a restore of versions and leases' });
 });
 
-it('treats records and keys the same, in any order and across restarts', () => {
+it('treats records and keys the same, in any order and across restarts', async () => {
   const arbitraryKey = fc.record({
     key: fc.nat(9999).map((at) => byteStringOfText(`${at}`)),
     value: fc.constantFrom(0, 5, 2025, 3000).map((bytes) => Buffer.alloc(bytes, 'v')),
@@ -72,7 +72,7 @@ it('treats records and keys the same, in any order and across restarts', () => {
     expect([store.keys, store.footprint]).toEqual([keys, plain.footprint]);
     deepStrictEqual([...restarted(store).view().entries()], [...plain.view().entries()]);
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   arbitraryBatches,
@@ -31,8 +31,8 @@ const key = byteStringOfText('key');
 const value = Buffer.from('value');
 
 describe('a store', () => {
-  it("matches the model's outcomes, state and events for every command type", () => {
-    fc.assert(
+  it("matches the model's outcomes, state and events for every command type", async () => {
+    await fc.assert(
       fc.property(arbitraryTimedBatches, (batches) => {
         const store = new Store();
         const model = new StoreModel();
@@ -63,8 +63,8 @@ describe('a store', () => {
     );
   });
 
-  it('reconstructs every revision since the last restore', () => {
-    fc.assert(
+  it('reconstructs every revision since the last restore', async () => {
+    await fc.assert(
       fc.property(arbitraryTimedBatches, arbitraryKeyText, (batches, text) => {
         const store = new Store();
         const model = new StoreModel();
@@ -84,9 +84,9 @@ describe('a store', () => {
     );
   });
 
-  it('rebuilds a past revision incrementally despite concurrent writes', () => {
+  it('rebuilds a past revision incrementally despite concurrent writes', async () => {
     const three = fc.tuple(arbitraryBatches, arbitraryBatches, arbitraryBatches);
-    fc.assert(
+    await fc.assert(
       fc.property(three, ([before, after, meanwhile]) => {
         const store = new Store();
         applyBatches(store, before);
@@ -105,8 +105,8 @@ describe('a store', () => {
     );
   });
 
-  it('can replay its history from any revision to the current state', () => {
-    fc.assert(
+  it('can replay its history from any revision to the current state', async () => {
+    await fc.assert(
       fc.property(arbitraryTimedBatches, fc.nat(20), (batches, back) => {
         const store = new Store();
         applyTimed(store, batches);
@@ -125,8 +125,8 @@ describe('a store', () => {
     );
   });
 
-  it('behaves identically after a restart from a snapshot', () => {
-    fc.assert(
+  it('behaves identically after a restart from a snapshot', async () => {
+    await fc.assert(
       fc.property(arbitraryTimedBatches, arbitraryTimedBatches, (before, after) => {
         const store = new Store();
         applyTimed(store, before);
@@ -146,8 +146,8 @@ describe('a store', () => {
     );
   });
 
-  it('is the same whether commands are batched or in mökv entries', () => {
-    fc.assert(
+  it('is the same whether commands are batched or in mökv entries', async () => {
+    await fc.assert(
       fc.property(fc.array(arbitraryCommand), (commands) => {
         const one = new Store();
         const many = new Store();
@@ -185,7 +185,7 @@ describe('a store', () => {
     });
   });
 
-  it('accepts arbitrary bytes as an entry, and ignores invalid commands', () => {
+  it('accepts arbitrary bytes as an entry, and ignores invalid commands', async () => {
     const store = new Store();
     applyBatches(store, [[{ type: 'set', key, value }]]);
     const anyData = fc.oneof(
@@ -199,7 +199,7 @@ describe('a store', () => {
         return data;
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyData, (bytes) => {
         const before = store.revision;
         const { outcomes } = store.apply({
@@ -238,8 +238,8 @@ describe('a store', () => {
 });
 
 describe('key order', () => {
-  it('is UTF-8 byte order', () => {
-    fc.assert(
+  it('is UTF-8 byte order', async () => {
+    await fc.assert(
       fc.property(fc.array(arbitraryKeyText), arbitraryKeyText, (texts, start) => {
         const store = new Store();
         applyBatches(store, [
@@ -257,8 +257,8 @@ describe('key order', () => {
 });
 
 describe('a view', () => {
-  it('never sees a later write, not even between two of its keys', () => {
-    fc.assert(
+  it('never sees a later write, not even between two of its keys', async () => {
+    await fc.assert(
       fc.property(arbitraryBatches, arbitraryBatches, (before, after) => {
         const store = new Store();
         applyBatches(store, before);

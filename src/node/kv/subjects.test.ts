@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { arbitrarySetSubject } from '../../../test/support/kv/arbitrary-commands.ts';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
@@ -52,9 +52,9 @@ it('rejects users in cluster versions that predate them', () => {
   expect(outcomes).toEqual(['rejected', 'staged', 'rejected']);
 });
 
-it('has the same subjects after a snapshot, even if entries were corrupt', () => {
+it('has the same subjects after a snapshot, even if entries were corrupt', async () => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(arbitrarySetSubject, damage)), (steps) => {
       const store = raiseVersion(new Store());
       for (const [command, changes] of steps) {

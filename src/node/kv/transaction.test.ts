@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { newStore } from '../../../test/support/kv/past-model.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
@@ -22,7 +22,7 @@ const apply = (store: Store, commands: readonly Command[]) =>
 const valuesOf = (store: Store) =>
   [...store.view().entries()].map(([key, { value }]) => [key, value]);
 
-it('is equivalent to its writes in sequence, or has no effect if one fails', () => {
+it('is equivalent to its writes in sequence, or has no effect if one fails', async () => {
   const key = fc.constantFrom('a', 'b');
   const pair = fc.tuple(key, fc.constantFrom('', '1', 'x'));
   const write: fc.Arbitrary<Write> = fc.oneof(
@@ -33,7 +33,7 @@ it('is equivalent to its writes in sequence, or has no effect if one fails', () 
     key.map((name) => ({ type: 'deleteRange', start: text(name), end: undefined }) as const),
   );
   const writes = fc.array(write, { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(writes, writes, (earlier, later) => {
       const [atomic, serial] = [newStore(), newStore()];
       for (const store of [atomic, serial]) apply(store, earlier);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Entry, entryTypes, noBytes } from './entry.ts';
 import { Log } from './log.ts';
@@ -71,9 +71,9 @@ describe('Log', () => {
     expect(() => new Log({ index: 3, term: undefined }, [])).toThrow('last term');
   });
 
-  it('matches a plain array under any sequence of operations', () => {
+  it('matches a plain array under any sequence of operations', async () => {
     const amounts = fc.record({ append: fc.nat(5), truncate: fc.nat(3), compact: fc.nat(3) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(amounts), (rounds) => {
         const log = new Log({ index: 0, term: 0 }, []);
         let model: Entry[] = [];

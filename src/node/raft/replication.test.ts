@@ -135,7 +135,7 @@ class Leader {
   }
 
   #pump(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       const { messages, committed } = this.raft.takeOutput();
       this.#applied = committed.at(-1) ?? this.#applied;
       const write = this.raft.takeWrite();

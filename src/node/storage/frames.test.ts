@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { entry } from '../../../test/support/data-directory.ts';
 import { decodeFrames, encodeFrameHeader, type Frame, hasFrameAfter } from './frames.ts';
@@ -28,8 +28,8 @@ const hasLater = (bytes: Buffer) => hasFrameAfter({ number: 1, bytes }, 0);
 const frame = { generation: 7, commitIndex: 2, awaitsHead: false, firstIndex: 3 };
 const sample = { ...frame, records: [recordOf('a'), recordOf('bc')] };
 
-it('decodes the frames that were encoded, with or without zeros after them', () => {
-  fc.assert(
+it('decodes the frames that were encoded, with or without zeros after them', async () => {
+  await fc.assert(
     fc.property(fc.array(frames, { maxLength: 4 }), fc.nat(100), (all, zeros) => {
       const segment = segmentOf(all);
       const found = framesIn(Buffer.concat([segment, Buffer.alloc(zeros)]));

@@ -88,7 +88,7 @@ function frameAt({ number, bytes }: SegmentBytes, start: number): DecodedFrame |
   if (end <= recordsStart || end > bytes.length) return undefined;
   // Check the record structure first: a checksum is too slow for every offset that `hasFrameAfter` tries.
   const records: Buffer[] = [];
-  for (let at = recordsStart; at < end; ) {
+  for (let at = recordsStart; at < end;) {
     const next = recordEnd(bytes, at);
     if (next === undefined || next > end) return undefined;
     records.push(bytes.subarray(at, next));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
 import { decodeHead, decodeRecord, encodeHead, encodeRecord, type Head } from './log-records.ts';
@@ -19,8 +19,8 @@ const entries: fc.Arbitrary<Entry> = fc.record({
 const chains = fc.integer({ min: 0, max: 0xffffffff });
 
 describe('a log record', () => {
-  it('round-trips with the same chain value', () => {
-    fc.assert(
+  it('round-trips with the same chain value', async () => {
+    await fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes, chain } = encodeRecord(entry, previousChain);
         expect(decodeRecord(bytes, previousChain)).toEqual({ type: 'entry', entry, chain });
@@ -28,8 +28,8 @@ describe('a log record', () => {
     );
   });
 
-  it('is detected as corrupt after any bit flip', () => {
-    fc.assert(
+  it('is detected as corrupt after any bit flip', async () => {
+    await fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes } = encodeRecord(entry, previousChain);
         for (let bit = 0; bit < bytes.length * 8; bit += 1) {
@@ -41,8 +41,8 @@ describe('a log record', () => {
     );
   });
 
-  it('is detected as corrupt after any truncation', () => {
-    fc.assert(
+  it('is detected as corrupt after any truncation', async () => {
+    await fc.assert(
       fc.property(entries, chains, (entry, previousChain) => {
         const { bytes } = encodeRecord(entry, previousChain);
         for (let length = 0; length < bytes.length; length += 1) {
@@ -53,8 +53,8 @@ describe('a log record', () => {
     );
   });
 
-  it('is detected as corrupt if it follows the wrong record', () => {
-    fc.assert(
+  it('is detected as corrupt if it follows the wrong record', async () => {
+    await fc.assert(
       fc.property(entries, chains, chains, (entry, previousChain, otherChain) => {
         fc.pre(previousChain !== otherChain);
         const { bytes } = encodeRecord(entry, previousChain);

@@ -1,6 +1,6 @@
 import { cp, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it } from 'vitest';
 import {
   allowSegments,
@@ -42,7 +42,7 @@ const someSteps = fc.array(steps, { maxLength: 20, size: 'max' });
 
 it('matches an in-memory log after any writes and restarts, with and without segments', async () => {
   await fc.assert(
-    fc.asyncProperty(someSteps, someSteps, async (before, after) => {
+    fc.property(someSteps, someSteps, async (before, after) => {
       const dir = await newDataDirectory();
       const writer = new Writer((await openNode(dir)).storage);
       await writer.write({ hardState: hardState(1) });
@@ -171,7 +171,7 @@ it.each(['LevelDB', 'segments'])(
       }
     })();
     let copies = 0;
-    for (let seen = -1; copies < 10; ) {
+    for (let seen = -1; copies < 10;) {
       if (written.count === seen) {
         await new Promise(setImmediate);
         continue;

@@ -1,6 +1,6 @@
 import { link, open, readdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   newDataDirectory,
@@ -66,7 +66,7 @@ describe('a snapshot file', () => {
     const intact = await readFile(path);
     const bits = fc.integer({ min: 0, max: intact.length * 8 - 1 });
     await fc.assert(
-      fc.asyncProperty(bits, async (bit) => {
+      fc.property(bits, async (bit) => {
         const flipped = Buffer.from(intact);
         const byte = bit >>> 3;
         flipped.writeUInt8(flipped.readUInt8(byte) ^ (1 << (bit & 7)), byte);

@@ -176,7 +176,7 @@ const journal = { blockBytes: 32 * 1024, headerBytes: 7 } as const;
  */
 export function findJournalCorruption(file: Buffer): string | undefined {
   const { blockBytes, headerBytes } = journal;
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const remaining = blockBytes - (at % blockBytes);
     if (remaining < headerBytes) {
       at += remaining;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type ClusterIdentity,
@@ -14,16 +14,16 @@ const identity = fc.record({
 });
 
 describe('a cluster identity', () => {
-  it('round-trips through its log encoding', () => {
-    fc.assert(
+  it('round-trips through its log encoding', async () => {
+    await fc.assert(
       fc.property(identity, (one) => {
         expect(decodeClusterIdentity(encodeClusterIdentity(one))).toEqual(one);
       }),
     );
   });
 
-  it('keeps its first ID, and its version never goes back', () => {
-    fc.assert(
+  it('keeps its first ID, and its version never goes back', async () => {
+    await fc.assert(
       fc.property(fc.array(identity, { minLength: 1 }), (proposed) => {
         const [first] = proposed;
         const last = proposed.reduce<ClusterIdentity | undefined>(identityAfter, undefined);

@@ -42,7 +42,7 @@ function rejectDuplicateField(text: string): void {
   const names = new Set<string>();
   let depth = 0;
   let lastString = '';
-  for (const scanner = new JsonScanner(text, /["{}:]/g); scanner.next(); ) {
+  for (const scanner = new JsonScanner(text, /["{}:]/g); scanner.next();) {
     if (scanner.mark === '{') depth += 1;
     else if (scanner.mark === '}') depth -= 1;
     else if (scanner.mark === '"') lastString = scanner.token;
@@ -60,7 +60,7 @@ function rejectDuplicateField(text: string): void {
 export function withoutJsonComments(text: string): string {
   if (!/^\s*[{/]/.test(text)) return text;
   let blanked = '';
-  for (const scanner = new JsonScanner(text, /["/]/g); scanner.next(); ) {
+  for (const scanner = new JsonScanner(text, /["/]/g); scanner.next();) {
     if (scanner.mark === '"') continue;
     if (!scanner.extend(/\/\/[^\r\n]*|\/\*.*?\*\//sy)) return text;
     blanked += text.slice(blanked.length, scanner.start) + scanner.token.replace(/[^\r\n]/g, ' ');
@@ -81,7 +81,7 @@ export function parseExactJson(text: string, convert: (source: string) => unknow
   const numbers = new Map<unknown, unknown>();
   let requoted = '';
   let copied = 0;
-  for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next(); ) {
+  for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next();) {
     if (!scanner.extend(/[\d.eE+-]+/y)) continue;
     const { token } = scanner;
     // Convert only literals with an exponent or at least 16 characters, because a double preserves up to 15 digits.

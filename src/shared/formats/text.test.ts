@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeLines, decodeText } from './text.ts';
 
@@ -27,7 +27,7 @@ it.each(Object.entries(encodings))('reads %s with any chunk boundaries', async (
   expect(decodeText(bytes, 'f')).toBe('# é\na: 😀\uFFFD\r\n\nb\n\nc');
   const cuts = fc.array(fc.nat(bytes.length), { maxLength: 30 });
   await fc.assert(
-    fc.asyncProperty(cuts, async (places) => {
+    fc.property(cuts, async (places) => {
       const starts = [0, ...places.toSorted((a, b) => a - b)];
       const chunks = starts.map((start, at) => bytes.subarray(start, starts[at + 1]));
       expect(await linesOf(chunks)).toEqual(lines);

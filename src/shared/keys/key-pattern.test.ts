@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   compilePattern,
@@ -36,8 +36,8 @@ describe('compilePattern', () => {
     expect(['xäσB', 'Äςa', 'aσb'].filter(matches)).toEqual(['xäσB', 'Äςa']);
   });
 
-  it('agrees with a backtracking regular expression', () => {
-    fc.assert(
+  it('agrees with a backtracking regular expression', async () => {
+    await fc.assert(
       fc.property(textOf('a', 'b', '*', '*', '?'), textOf('a', 'b'), (pattern, key) => {
         const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`);
         expect(compilePattern(pattern)(key)).toBe(expression.test(key));
@@ -66,8 +66,8 @@ describe('literalPrefix', () => {
 });
 
 describe('escapePattern', () => {
-  it('gives a pattern that is all literal', () => {
-    fc.assert(
+  it('gives a pattern that is all literal', async () => {
+    await fc.assert(
       fc.property(textOf('a', '*', '?', '[', ']', '\\', '^', '-'), (text) => {
         expect(literalPrefix(escapePattern(text))).toBe(text);
         expect([text, `${text}a`].filter(compilePattern(escapePattern(text)))).toEqual([text]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   bool,
@@ -92,7 +92,7 @@ describe('encode', () => {
 });
 
 describe('decode', () => {
-  it('round-trips any value', () => {
+  it('round-trips any value', async () => {
     const servers = fc.array(
       fc.record({
         Address: fc.string(),
@@ -109,7 +109,7 @@ describe('decode', () => {
       Uint: fc.maxSafeNat(),
       Uint64: fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(value, (original) => {
         expect(decode(everything, encode(everything, original))).toEqual(original);
       }),
@@ -202,8 +202,8 @@ describe('decode', () => {
     expect(decodePrefix(text, hex('a161a162'))).toEqual({ value: 'a', end: 2 });
   });
 
-  it('rejects random bytes with a coded error and nothing else', () => {
-    fc.assert(
+  it('rejects random bytes with a coded error and nothing else', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => {
         try {
           decode(everything, noise);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ValueScanner } from './value-scanner.ts';
 
@@ -20,8 +20,8 @@ describe('ValueScanner', () => {
     expect(() => scanner.scan(values, 3)).toThrow('more than 3 elements');
   });
 
-  it('finds the same end with any chunk boundaries', () => {
-    fc.assert(
+  it('finds the same end with any chunk boundaries', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(value.length)), (cuts) => {
         const bounds = [0, ...cuts.sort((a, b) => a - b), value.length];
         const scanner = new ValueScanner(value.length);

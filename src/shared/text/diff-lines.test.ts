@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { diffLines, findHunks } from './diff-lines.ts';
 
@@ -12,9 +12,9 @@ it.each([
   expect(diffLines(before, after)).toEqual(lines);
 });
 
-it('reports only the lines that differ', () => {
+it('reports only the lines that differ', async () => {
   const texts = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (before, after) => {
       const lines = diffLines(before.join('\n'), after.join('\n'));
       const outs = lines.filter((line) => line.startsWith('-')).length;
@@ -25,9 +25,9 @@ it('reports only the lines that differ', () => {
   );
 });
 
-it('finds hunks that turn one long list into the other', () => {
+it('finds hunks that turn one long list into the other', async () => {
   const items = fc.array(fc.nat(900).map(String), { minLength: 600, maxLength: 1200 });
-  fc.assert(
+  await fc.assert(
     fc.property(items, items, (a, b) => {
       const patched = [...a];
       for (const [fromA, toA, fromB, toB] of [...findHunks(a, b)].reverse())

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatClock, formatCount, formatMicros, formatShare, formatSize } from './quantity.ts';
 
@@ -26,8 +26,8 @@ it.each([
   expect(format(number)).toBe(text);
 });
 
-it('a count below a quadrillion has at most five characters', () => {
-  fc.assert(
+it('a count below a quadrillion has at most five characters', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 0, max: 9e14, noNaN: true }), (count) => {
       expect(formatCount(count).length).toBeLessThanOrEqual(5);
     }),

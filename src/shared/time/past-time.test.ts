@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import {
   count,
@@ -117,7 +117,7 @@ it.each([
   });
 });
 
-it('parses every duration that mokv prints', () => {
+it('parses every duration that mokv prints', async () => {
   const formats: ((ms: number) => string)[] = [
     formatAge,
     formatShortDuration,
@@ -133,7 +133,7 @@ it('parses every duration that mokv prints', () => {
     fc.integer({ min: 60_000, max: 1e7 }),
     fc.integer({ min: 1e7, max: 1e11 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(durations, (ms) => {
       for (const format of formats) expect(format(durationToMs(format(ms)))).toBe(format(ms));
     }),
@@ -143,9 +143,9 @@ it('parses every duration that mokv prints', () => {
 
 it.each(['UTC', 'America/St_Johns', 'Australia/Lord_Howe'])(
   'parses every time that mokv prints in %s',
-  (zone) => {
+  async (zone) => {
     vi.stubEnv('TZ', zone);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1e9, max: nowMs / 1000 }), (seconds) => {
         const [timeMs, date] = [seconds * 1000, new Date(seconds * 1000)];
         const zoned = `${formatTime(timeMs)} ${formatUtcOffset(date.getTimezoneOffset() * -60_000)}`;

@@ -69,7 +69,7 @@ async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Pro
 
 async function overwrite(handle: FileHandle, bytes: Buffer, mode: number): Promise<void> {
   // Truncate last, so readers never see an empty file and the old blocks stay allocated for a rollback on a full disk.
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     offset += (await handle.write(bytes, offset, bytes.length - offset, offset)).bytesWritten;
   }
   await handle.truncate(bytes.length);

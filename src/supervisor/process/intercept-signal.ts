@@ -15,7 +15,7 @@ export interface InterceptedSignal {
 
 /** Replaces a signal's listeners with `listener` until `restore` is called. */
 export function interceptSignal(signal: NodeJS.Signals, listener: () => void): InterceptedSignal {
-  const others = process.listeners(signal);
+  const others = process.listeners(signal) as NodeJS.SignalsListener[];
   process.on(signal, listener);
   for (const other of others) process.off(signal, other);
   return {

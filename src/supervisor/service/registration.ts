@@ -97,7 +97,7 @@ export class Registration {
     const intervalMs = this.#context.options.ttlMs / limits.checksPerTtl;
     const key = quoted(this.#options.key);
     const onFailure = this.#notes.onFailure(`cannot register ${key}, retrying`, signal);
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const failure = await check(signal);
       if (signal.aborted) break;
       failures = failure ? failures + 1 : 0;

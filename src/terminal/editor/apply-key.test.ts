@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { splitTyped, wordsOf } from '../shell-words.ts';
 import { applyKey, continueCommand, insertText, pasteCommand } from './apply-key.ts';
@@ -65,9 +65,9 @@ it.each([
   expect(show(press(parse(before), keys))).toBe(after);
 });
 
-it.each(["'", '"'])('pastes any text inside %s as that text', (quote) => {
+it.each(["'", '"'])('pastes any text inside %s as that text', async (quote) => {
   const pasted = fc.string({ unit: fc.constantFrom(...'\'"\\\n\t;#| n$&値') });
-  fc.assert(
+  await fc.assert(
     fc.property(pasted, (value) => {
       const { text } = pasteCommand(parse(`set k ${quote}|${quote}`), value);
       expect(wordsOf(splitTyped(text).commands)).toEqual([['set', 'k', value]]);
@@ -158,11 +158,11 @@ describe('the menu', () => {
   });
 });
 
-it('keeps whole characters, can undo everything, and caps its state', () => {
+it('keeps whole characters, can undo everything, and caps its state', async () => {
   const keys =
     'left right up down backspace delete ctrl-w ctrl-u ctrl-k ctrl-y alt-y alt-b alt-f alt-d ctrl-r escape enter alt-enter " a space 👍 値 ctrl-^';
   const start = insertText(newEditor(), 'a👍 b\nc');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...keys.split(' ')), { maxLength: 40 }), (pressed) => {
       const editor = press(start, [...pressed, 'home'].join(' '));
       expect(show(press(start, pressed.join(' '))).isWellFormed()).toBe(true);

@@ -1,6 +1,6 @@
 import { emitKeypressEvents, type Key } from 'node:readline';
 import { PassThrough } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Input } from './input-decoder.ts';
 import { Keyboard } from './keyboard.ts';
@@ -83,9 +83,9 @@ describe.each(samples)('%j', (text, inputs) => {
   });
 });
 
-it('decodes any mix of sequences, however it is split', () => {
+it('decodes any mix of sequences, however it is split', async () => {
   const reads = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.nat(900)), { size: 'large' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...samples)), reads, (sent, sizes) => {
       let rest = Buffer.from(sent.map(([text]) => text).join(''));
       const steps = sizes.flatMap(([size, pauseMs]) => {

@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readJsonRecords, splitJsonRecords } from './json-records.ts';
 
-it('finds the same objects in every layout', () => {
+it('finds the same objects in every layout', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'"\\{}[],#\na') });
   const records = fc.array(
     fc.record({ key: text, more: fc.array(fc.record({ kvs: fc.array(text) })) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(records, fc.constantFrom(0, 2), (all, indent) => {
       const write = (value: unknown) => JSON.stringify(value, undefined, indent);
       const read = (json: string) => [...splitJsonRecords(json)].map((one) => JSON.parse(one.text));

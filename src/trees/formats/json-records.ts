@@ -55,7 +55,7 @@ class RecordSplitter {
     const text = this.#rest + piece;
     const endsLine = /[\r\n]/.test(text.slice(-1));
     this.#rest = '';
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       at = this.#record ? this.#readWithin(this.#record, text, at) : this.#readBetween(text, at);
       const record = this.#record;
       if (record?.depth === 0) {

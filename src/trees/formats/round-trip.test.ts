@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { variableName } from '../../shared/keys/variable-names.ts';
@@ -59,7 +59,7 @@ it.each([
   });
 });
 
-describe('an export round-trips', () => {
+describe('an export round-trips', async () => {
   const runs = { numRuns: 500 };
   const words = [
     '010',
@@ -100,7 +100,7 @@ describe('an export round-trips', () => {
       'l/0': 'a\nb',
       'l/1/0/a': '',
     };
-    const property = fc.asyncProperty(fc.dictionary(name, value), async (values) => {
+    const property = fc.property(fc.dictionary(name, value), async (values) => {
       const items = itemsOf(values).filter(
         ({ key, value }, _, all) =>
           value.length === 0 || !all.some((other) => other.key.startsWith(`${key}/`)),
@@ -113,14 +113,14 @@ describe('an export round-trips', () => {
   it('as .env', async () => {
     const entry = fc.tuple(fc.stringMatching(/^[aB_/.-][aB1_/.-]{0,4}$/), text);
     const entries = fc.uniqueArray(entry, { selector: ([name]) => variableName(name) });
-    const property = fc.asyncProperty(entries, async (all) => {
+    const property = fc.property(entries, async (all) => {
       const items = itemsOf(Object.fromEntries(all));
       expect(await valuesIn(formatEnv(items, 'p/'))).toEqual(mapOf(items));
     });
     await fc.assert(property, runs);
   });
 
-  const texts = fc.sample(text, runs);
+  const texts = await fc.sample(text, runs);
   const items = itemsOf(Object.fromEntries(texts.map((one, at) => [`v/${at}`, one])));
 
   it('through a shell', () => {

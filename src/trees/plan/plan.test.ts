@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Item, Operation } from '../../client/kv-api.ts';
 import {
@@ -68,9 +68,9 @@ describe('a plan', () => {
     expect(transactionsOf(planChanges(wanted, new Map()))).toHaveLength(2);
   });
 
-  it("is split into transactions within the server's limits, with each change once and in order", () => {
+  it("is split into transactions within the server's limits, with each change once and in order", async () => {
     const size = fc.integer({ min: 0, max: 200_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(size, { maxLength: 300 }), (values) => {
         const wanted = new Map(
           values.map((bytes, index) => [nameOf(index), new Uint8Array(bytes)]),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   arrive,
@@ -94,7 +94,7 @@ it('scrolls the pane under the pointer without moving the focus', () => {
   expect(screenText(scrolled)).not.toContain('line 3.');
 });
 
-it('neither answers a confirmation nor discards typed text', () => {
+it('neither answers a confirmation nor discards typed text', async () => {
   const purpose = { type: 'value', key: 'greeting', revision: 1 } as const;
   const drafting = reduce(small, { type: 'promptOpened', purpose, text: 'typed' });
   const asked = reduce(small, { type: 'changeProposed', change: deleteKey('greeting', 1) });
@@ -103,7 +103,7 @@ it('neither answers a confirmation nor discards typed text', () => {
     column: fc.nat(79),
     row: fc.nat(23),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(drafting, asked), event, (state, one) => {
       expect(mouseActions(state, one)).toEqual([]);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
@@ -51,8 +51,8 @@ describe('a column of names', () => {
     nameColumn<Fruit>('NAME', 0, ({ name }) => name, { flexible: { min: 4 } }),
   ];
 
-  it('is truncated only after all optional columns are hidden', () => {
-    fc.assert(
+  it('is truncated only after all optional columns are hidden', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 4, max: 90 }), fc.nat(70), (width, cells) => {
         const name = 'pear'.padEnd(cells, 'x');
         const one = { name, weight: 12, note: 'ripens after the harvest' };
@@ -113,14 +113,14 @@ describe('fitTable', () => {
     ]);
   });
 
-  it('never exceeds the width', () => {
+  it('never exceeds the width', async () => {
     const text = fc.string({ unit: 'binary', maxLength: 30 });
     const fruit = fc.record({
       name: text,
       weight: fc.option(fc.nat(), { nil: undefined }),
       note: text,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fruit), fc.nat(70), fc.boolean(), (some, width, wide) => {
         const drawn = fitTable(columns, {
           rows: some,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
@@ -16,9 +16,9 @@ it.each([
   expect(barChart(values, { width, height: 1 }, charset).lines[0]).toBe(line);
 });
 
-it('has a cell for each value', () => {
+it('has a cell for each value', async () => {
   const value = fc.option(fc.double({ min: 0, max: 1e12, noNaN: true }), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value), (values) => {
       expect(widthOf(sparkline(values, 'unicode'))).toBe(values.length);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { scaledRuns } from '../../../test/support/run-length.ts';
 import {
@@ -23,8 +23,8 @@ describe('a frame', () => {
     process.env.TZ = 'UTC';
   });
 
-  it('fits any terminal size and contains no control sequences', () => {
-    fc.assert(
+  it('fits any terminal size and contains no control sequences', async () => {
+    await fc.assert(
       fc.property(anySituation, (state) => {
         const { columns, rows } = state.ui.size;
         const lines = textOf(state);

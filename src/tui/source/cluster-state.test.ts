@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
 import { toEventRow } from '../lists/events.ts';
@@ -125,9 +125,9 @@ describe('buildClusterState', () => {
     ]);
   });
 
-  it('shows APPLIED and LAG that add up to the commit index, whenever each node was polled', () => {
+  it('shows APPLIED and LAG that add up to the commit index, whenever each node was polled', async () => {
     const index = fc.integer({ min: 90, max: 110 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         index,
         index,

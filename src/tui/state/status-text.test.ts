@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   arrive,
@@ -59,8 +59,8 @@ describe('header segments', () => {
     expect(header(frozen, 40)).toContain('FROZEN 00:41');
   });
 
-  it('never exceed the width', () => {
-    fc.assert(
+  it('never exceed the width', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.nat(150), (name, width) => {
         const named = { ...state, setup: { ...state.setup, clusterName: name } };
         expect(widthOf(header(named, width))).toBeLessThanOrEqual(width);

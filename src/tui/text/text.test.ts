@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scaledRuns } from '../../../test/support/run-length.ts';
 import {
@@ -64,8 +64,8 @@ describe('snapshotText', () => {
     ]);
   });
 
-  it('never exceeds the width or emits control sequences', () => {
-    fc.assert(
+  it('never exceeds the width or emits control sequences', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.nat(120), (text, width) => {
         const [node] = exampleCluster.nodes;
         if (node === undefined) return;

@@ -22,7 +22,7 @@ describe("the load generator's connection", () => {
 
   beforeEach(async () => {
     server = createServer();
-    server.on('stream', (stream, headers) => answer(stream, headers[':path']));
+    server.on('stream', (stream: ServerHttp2Stream, headers) => answer(stream, headers[':path']));
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;

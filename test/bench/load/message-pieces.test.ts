@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { encodeMessageFrame } from '../../../src/api/message-frame.ts';
 import { messagesOfPieces } from './message-pieces.ts';
 
-it('reassembles messages from arbitrary chunks', () => {
-  fc.assert(
+it('reassembles messages from arbitrary chunks', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string()), fc.array(fc.nat()), (texts, cuts) => {
       const body = Buffer.concat(texts.map((text) => encodeMessageFrame(Buffer.from(text))));
       const found: string[] = [];

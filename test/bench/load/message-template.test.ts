@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeySource, keyAt } from './key-source.ts';
 import { MessageTemplate, placeholderKey } from './message-template.ts';
@@ -14,8 +14,8 @@ it('replaces only the keys in a message', () => {
   ]);
 });
 
-it('draws every key before repeating any', () => {
-  fc.assert(
+it('draws every key before repeating any', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), (length) => {
       const keys = new KeySource(length, 'scattered');
       const drawn = Array.from({ length }, () => keys.next());

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../src/api/gen/messages.js';
 import { countOf, forEachResult } from './responses.ts';
@@ -8,9 +8,9 @@ const failed: mokv.v1.IOperationResult = { failure: { code: 'NOT_FOUND', message
 const resultOf = (isGood: boolean): mokv.v1.IOperationResult => (isGood ? good : failed);
 
 describe('response parsing', () => {
-  it('extracts the ID and status of each pipeline result', () => {
+  it('extracts the ID and status of each pipeline result', async () => {
     const results = fc.array(fc.record({ id: fc.nat(), isGood: fc.boolean() }));
-    fc.assert(
+    await fc.assert(
       fc.property(results, (wanted) => {
         const message = mokv.v1.PipelineResponse.encode({
           results: wanted.map(({ id, isGood }) => ({ id, result: resultOf(isGood) })),

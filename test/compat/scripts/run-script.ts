@@ -37,7 +37,7 @@ export async function findBreaks(options: ScriptOptions): Promise<Divergence[]> 
   const breaks: Divergence[] = [];
   let store = emptyStore;
   // Once the stores differ, continue on new nodes that both have the release's data.
-  for (let done = 0; done < steps; ) {
+  for (let done = 0; done < steps;) {
     await using released = await Installation.start(await releasedProgram(release.commit), setting);
     await using current = await Installation.start(program, setting);
     const pair = new Pair(release, released, current);

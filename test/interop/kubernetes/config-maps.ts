@@ -78,7 +78,7 @@ export class ConfigMaps {
   async checkList(limit: number, betweenPages?: () => Promise<unknown>): Promise<void> {
     const wanted = [...this.stored.keys()].sort().map((name) => lineOf(this.stored.get(name)));
     const listed: string[] = [];
-    for (let next: string | undefined = ''; next !== undefined; ) {
+    for (let next: string | undefined = ''; next !== undefined;) {
       const page: Page = await this.#server.json('GET', `${path}?limit=${limit}&continue=${next}`);
       assert(limit === 0 || page.items.length <= limit, 'a page is too long');
       listed.push(...page.items.map(lineOf));

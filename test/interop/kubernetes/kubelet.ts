@@ -308,7 +308,7 @@ async function* probeResults(
   if (probe === undefined) return;
   const port = ports?.find(({ name }) => name === probe.httpGet.port)?.containerPort;
   const url = `http://${container.address}:${port}${probe.httpGet.path}`;
-  for (let failures = 0; container.exitCode === undefined; ) {
+  for (let failures = 0; container.exitCode === undefined;) {
     failures = (await respondsOk(url, probe.timeoutSeconds * 1000)) ? 0 : failures + 1;
     if (failures === 0 || failures >= probe.failureThreshold) yield failures === 0;
     await Promise.race([

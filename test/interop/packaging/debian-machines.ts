@@ -18,7 +18,7 @@ export function canBootDebian(what: string): boolean {
 /** Installs a small Debian with systemd and without Node into a directory. */
 export async function installDebian(directory: string): Promise<void> {
   await execute('mmdebstrap', [
-    ...['--quiet', '--variant=apt', '--include=systemd,systemd-sysv,sudo,man-db'],
+    ...['--quiet', '--variant=apt', '--include=systemd,systemd-sysv,sudo,man-db,libatomic1'],
     // Without this hook, mmdebstrap installs all of Perl just to merge /bin into /usr/bin.
     '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
     '--dpkgopt=force-unsafe-io',

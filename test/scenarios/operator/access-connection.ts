@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { Client, type ClientDuplexStream, credentials, Metadata } from '@grpc/grpc-js';
 import type { mokv } from '../../../src/api/gen/messages.js';
 import { keysService, type Method } from '../../../src/api/services.ts';
+import { tlsChannelOptions } from '../../support/tls-channel-options.ts';
 
 const limits = {
   /** Only keeps a call to a stuck node from holding up the next one. A call that fails proves nothing. */
@@ -49,6 +50,7 @@ export class NodeConnection implements Disposable {
     this.#headers = token ? { authorization: `Bearer ${token}` } : {};
     const pems = [ca, key, cert].map((pem) => (pem ? Buffer.from(pem) : null));
     this.#client = new Client(endpoint, credentials.createSsl(...pems), {
+      ...tlsChannelOptions,
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_retries': 0,
       'grpc.initial_reconnect_backoff_ms': limits.reconnectMs,

@@ -120,7 +120,7 @@ export class World {
   /** Advances time for the given nodes in small ticks, without delivering messages. */
   advance(ms: number, ids: readonly string[]): void {
     const running = ids.length > 0 ? ids : [...this.#nodes.keys()];
-    for (const end = this.#now + ms; this.#now < end; ) {
+    for (const end = this.#now + ms; this.#now < end;) {
       this.#now += limits.tickMs;
       for (const message of this.#refused.splice(0)) this.#report(message);
       for (const id of running) this.#tick(this.#node(id));

@@ -90,7 +90,7 @@ export class Handle {
 
   async writeFile(content: string | Uint8Array): Promise<void> {
     const bytes = Buffer.from(content);
-    for (let at = 0; at < bytes.length; ) at += await this.writev([bytes.subarray(at)], at);
+    for (let at = 0; at < bytes.length;) at += await this.writev([bytes.subarray(at)], at);
   }
 
   writev(parts: readonly Uint8Array[], position: number): Promise<number> {

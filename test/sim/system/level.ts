@@ -117,7 +117,7 @@ function encodeBatch(operations: readonly Operation[]): Buffer {
 }
 
 function* decodeBatches(file: Buffer): Generator<readonly Operation[]> {
-  for (let start = 0; start + headerBytes <= file.length; ) {
+  for (let start = 0; start + headerBytes <= file.length;) {
     const end = start + headerBytes + file.readUInt32BE(start + 4);
     const isIntact = crc32(file.subarray(start + 4, end)) === file.readUInt32BE(start);
     if (isIntact) yield [...decodeOperations(file.subarray(start + headerBytes, end))];
@@ -126,7 +126,7 @@ function* decodeBatches(file: Buffer): Generator<readonly Operation[]> {
 }
 
 function* decodeOperations(bytes: Buffer): Generator<Operation> {
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const keyEnd = start + lengthsBytes + bytes.readUInt8(start);
     const length = bytes.readInt32BE(start + 1);
     const key = bytes.subarray(start + lengthsBytes, keyEnd);

@@ -28,7 +28,8 @@ export const runFlags = [
 
 /** Files that the Containerfile copies from the Debian image. Tests copy them from the host to avoid a pull. */
 const libraries = [
-  ...['srv', 'lib64/ld-linux-x86-64.so.2', 'usr/lib/x86_64-linux-gnu/libstdc++.so.6'],
+  ...['srv', 'lib64/ld-linux-x86-64.so.2'],
+  ...['atomic.so.1', 'stdc++.so.6'].map((name) => `usr/lib/x86_64-linux-gnu/lib${name}`),
   ...['c.so.6', 'dl.so.2', 'gcc_s.so.1', 'm.so.6', 'pthread.so.0'].map(
     (name) => `lib/x86_64-linux-gnu/lib${name}`,
   ),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeMessage } from '../../../src/node/gossip/core/codec/memberlist-codec.ts';
 import { encodeSerfMessage } from '../../../src/node/gossip/core/codec/serf-codec.ts';
 import { encodeTags } from '../../../src/node/gossip/core/codec/tags.ts';

@@ -150,7 +150,7 @@ export class GossipPool {
 
   run(ms: number): void {
     const until = this.now + ms;
-    for (let next = this.#heap.popUntil(until); next !== undefined; ) {
+    for (let next = this.#heap.popUntil(until); next !== undefined;) {
       this.now = next.at;
       next.run();
       next = this.#heap.popUntil(until);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Stamp } from '../../../src/node/kv/stamp.ts';
 import type { ItemEntry } from '../../../src/node/kv/tree/item-range.ts';
 import { Items } from '../../../src/node/kv/tree/items.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { arbitraryAnyCommand } from './arbitrary-commands.ts';

@@ -1,5 +1,5 @@
 import { deflateSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeMessageFrame } from '../../../src/api/message-frame.ts';
 import { encodeHeaderBlock } from '../../../src/node/server/http2/hpack-encoder.ts';
 import { flag, frameType } from '../../../src/node/server/http2/protocol.ts';

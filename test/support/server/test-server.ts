@@ -56,6 +56,7 @@ import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
+import { tlsChannelOptions } from '../tls-channel-options.ts';
 import { fakeInvitationRpcs } from './fake-invitations.ts';
 import { FakeNode } from './fake-node.ts';
 import {
@@ -270,7 +271,7 @@ export class TestServer {
         Buffer.from(identity.key),
         Buffer.from(identity.cert),
       ),
-      { 'grpc.use_local_subchannel_pool': 1, ...options },
+      { ...tlsChannelOptions, 'grpc.use_local_subchannel_pool': 1, ...options },
     );
     this.#clients.push(client);
     return client;

@@ -1,4 +1,5 @@
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
+import { tlsChannelOptions } from '../tls-channel-options.ts';
 
 /** Creates a grpc-js client with an optional bearer token and an optional client certificate. */
 export function tokenClient(
@@ -11,6 +12,7 @@ export function tokenClient(
     done(null, Metadata.fromHttp2Headers(token ? { authorization: `Bearer ${token}` } : {})),
   );
   const client = new Client(address, credentials.createSsl(ca, key, cert).compose(bearer), {
+    ...tlsChannelOptions,
     'grpc.use_local_subchannel_pool': 1,
   });
   return Object.assign(client, { [Symbol.dispose]: () => client.close() });

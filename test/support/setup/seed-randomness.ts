@@ -1,5 +1,5 @@
 // Setup file. Seeds fast-check and `Math.random`, so that a commit gets the same random cases in every run.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach } from 'vitest';
 import { seededRandom, testSeed } from '../seeded-random.ts';
 

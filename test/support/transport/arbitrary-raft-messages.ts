@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import type { Configuration } from '../../../src/node/raft/membership/configuration.ts';
 import { encodeConfiguration } from '../../../src/node/raft/membership/configuration.ts';

@@ -22,7 +22,7 @@ export function frame(type: number, flags: number, streamId: number, payload?: U
 /** Parses `bytes`, which must contain only complete frames. */
 export function framesIn(bytes: Buffer): PlainFrame[] {
   const found: PlainFrame[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 9 + bytes.readUIntBE(at, 3);
     found.push({
       type: bytes.readUInt8(at + 3),

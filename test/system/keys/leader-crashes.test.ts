@@ -200,7 +200,7 @@ describe('a paginated range', () => {
       const entries = [...first.entries];
       await pace.changeLeader();
       await pace.speedUp();
-      for (let page = first; page.more; ) {
+      for (let page = first; page.more;) {
         const last = entries.at(-1);
         if (last?.type !== 'item') throw new Error('a group');
         page = await client.range(

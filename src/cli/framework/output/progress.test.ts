@@ -51,7 +51,7 @@ it('draws on one line of the terminal and removes it', async () => {
     })
     .toBeGreaterThan(0);
   progress.end();
-  const shown = String(stderr.read());
+  const shown = String(stderr.read(stderr.readableLength));
   expect(shown.startsWith(`${clearLine}exporting `)).toBe(true);
   expect(shown.endsWith(clearLine)).toBe(true);
   expect(shown).not.toContain('\n');

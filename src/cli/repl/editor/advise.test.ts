@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
 import { adviseLine } from './advise.ts';
@@ -62,7 +62,7 @@ it('highlights only the text, whatever is typed', async () => {
     '__proto__',
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(piece, { maxLength: 12 }), async (pieces) => {
+    fc.property(fc.array(piece, { maxLength: 12 }), async (pieces) => {
       const line = pieces.join('');
       const { marks } = await adviseLine(commandContext([]), line);
       expect(marks.filter(({ start, end }) => start >= end || end > line.length)).toEqual([]);

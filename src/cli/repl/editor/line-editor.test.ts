@@ -1,5 +1,5 @@
 import { Chalk } from 'chalk';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { stallProofClockForFile } from '../../../../test/support/stall-proof-clock.ts';
 import { FakeTerminal } from '../../../../test/support/tui/example-screen.ts';
@@ -196,32 +196,27 @@ it('shows each layout exactly, whatever was on the screen before', async () => {
     { maxLength: 8 },
   );
   await fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 5, max: 12 }),
-      text,
-      edits,
-      async (columns, first, steps) => {
-        const terminal = new FakeTerminal(columns, 6);
-        const screen = screenOf(terminal);
-        let editor = newEditor(first);
-        for (const [at, removed, inserted] of steps) {
-          const cursor = at % (editor.text.length + 1);
-          const rest = editor.text.slice(0, cursor) + editor.text.slice(cursor + removed);
-          editor = insertText({ ...editor, text: rest, cursor }, inserted);
-          const view = { editor, prompt: plain('> '), marks: [], hint: ' hint' };
-          const rows = layoutEditor(view, { columns, rows: 5, charset: 'unicode' });
-          screen.draw(rows);
-          await new Promise((resolve) => terminal.stdout.write('', resolve));
-          expect(rows.flat().filter(({ isCursor }) => isCursor)).toHaveLength(1);
-          expect(terminal.text()).toBe(
-            rows
-              .map((row) => textOf(row).trimEnd())
-              .join('\n')
-              .trimEnd(),
-          );
-        }
-      },
-    ),
+    fc.property(fc.integer({ min: 5, max: 12 }), text, edits, async (columns, first, steps) => {
+      const terminal = new FakeTerminal(columns, 6);
+      const screen = screenOf(terminal);
+      let editor = newEditor(first);
+      for (const [at, removed, inserted] of steps) {
+        const cursor = at % (editor.text.length + 1);
+        const rest = editor.text.slice(0, cursor) + editor.text.slice(cursor + removed);
+        editor = insertText({ ...editor, text: rest, cursor }, inserted);
+        const view = { editor, prompt: plain('> '), marks: [], hint: ' hint' };
+        const rows = layoutEditor(view, { columns, rows: 5, charset: 'unicode' });
+        screen.draw(rows);
+        await new Promise((resolve) => terminal.stdout.write('', resolve));
+        expect(rows.flat().filter(({ isCursor }) => isCursor)).toHaveLength(1);
+        expect(terminal.text()).toBe(
+          rows
+            .map((row) => textOf(row).trimEnd())
+            .join('\n')
+            .trimEnd(),
+        );
+      }
+    }),
     { numRuns: 60 },
   );
 });

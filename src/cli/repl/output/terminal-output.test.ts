@@ -14,7 +14,9 @@ it('tracks the last line across stdout and stderr', () => {
   screen.ensureNewLine();
   screen.ensureNewLine();
   expect(screen.lastLine).toBe('');
-  expect(terminal.read().toString()).toBe(`one\ntwo three\rfour\n${' '.repeat(80)}\r`);
+  expect(terminal.read(terminal.readableLength).toString()).toBe(
+    `one\ntwo three\rfour\n${' '.repeat(80)}\r`,
+  );
 });
 
 it('keeps only the end of a line that never ends', () => {

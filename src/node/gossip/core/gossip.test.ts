@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   receivedMessage,
@@ -93,7 +93,7 @@ describe('a gossip core', () => {
     expect(core.gossip.members().length).toBe(8192);
   });
 
-  it('does not throw for any sequence of messages and keeps its invariants', () => {
+  it('does not throw for any sequence of messages and keeps its invariants', async () => {
     const input = fc.oneof(
       {
         arbitrary: receivedMessage.map((bytes) => ({ type: 'packet', bytes }) as const),
@@ -115,7 +115,7 @@ describe('a gossip core', () => {
       },
       { arbitrary: fc.constant({ type: 'leave' } as const), weight: 1 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(input, { maxLength: 60 }), (inputs) => {
         const core = new GossipCore();
         let incarnation = 0;

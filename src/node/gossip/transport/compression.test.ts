@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compressLzw, LzwDecoder } from './compression.ts';
 
@@ -25,9 +25,9 @@ function repetitive(length: number): Buffer {
 }
 
 describe('LZW', () => {
-  it('round-trips arbitrary input', () => {
+  it('round-trips arbitrary input', async () => {
     const few = fc.array(fc.nat(2), { maxLength: 5000 }).map((bytes) => Uint8Array.from(bytes));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(few, fc.uint8Array({ maxLength: 5000 })), (bytes) => {
         expect(decompress(compressLzw(bytes)).equals(bytes)).toBe(true);
       }),
@@ -100,8 +100,8 @@ describe('LZW', () => {
     expect(steps).toBeGreaterThanOrEqual(4);
   });
 
-  it('decodes random bytes or throws CORRUPT', () => {
-    fc.assert(
+  it('decodes random bytes or throws CORRUPT', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => {
         try {
           decompress(noise);

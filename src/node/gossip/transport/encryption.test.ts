@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decrypt, encrypt, encryptionOverheadBytes } from './encryption.ts';
 
@@ -32,8 +32,8 @@ describe('encrypt and decrypt', () => {
     }
   });
 
-  it('reject random bytes', () => {
-    fc.assert(
+  it('reject random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(2), (noise, version) => {
         expect(decrypt(keys, Buffer.concat([Buffer.of(version), noise]), header)).toBeUndefined();
         expect(decrypt(keys, noise, header)).toBeUndefined();

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatEndpoint, formatIp, parseIp } from './ip-address.ts';
 
@@ -18,12 +18,12 @@ describe('formatIp', () => {
     expect(formatIp(hex(digits))).toBe(text);
   });
 
-  it('round-trips every IPv6 address', () => {
+  it('round-trips every IPv6 address', async () => {
     const bytes = fc.uint8Array({ minLength: 16, maxLength: 16 });
     const sparse = fc
       .array(fc.constantFrom(0, 0, 0, 1, 255), { minLength: 16, maxLength: 16 })
       .map((list) => Uint8Array.from(list));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(bytes, sparse), (address) => {
         const text = formatIp(address);
         fc.pre(text.includes(':'));

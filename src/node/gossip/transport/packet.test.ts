@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes, encode, struct, uint } from '../../../shared/msgpack/codec.ts';
 import { compress, compressLzw } from './compression.ts';
@@ -35,12 +35,12 @@ describe('a packet', () => {
   it.each([
     ['plain', plain],
     ['encrypted', encrypted],
-  ])('round-trips when it is %s', (_, keyring) => {
+  ])('round-trips when it is %s', async (_, keyring) => {
     const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), {
       minLength: 1,
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, (bodies) => {
         const messages = bodies.map((body) => Buffer.concat([Buffer.of(8), body]));
         const decoded = decodePacket(encodePacket(messages, keyring), keyring);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { pushPull } from '../../../../test/support/gossip/arbitrary-gossip.ts';
 import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
@@ -37,7 +37,7 @@ describe('StreamFramer', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 5 });
     const keyrings = fc.constantFrom(plain, encrypted);
     await fc.assert(
-      fc.asyncProperty(pushPull, keyrings, sizes, async (message, pool, cuts) => {
+      fc.property(pushPull, keyrings, sizes, async (message, pool, cuts) => {
         const frame = framed(encodeStream(message, pool), pool, cuts);
         expect(await decodeStream(frame ?? none, pool)).toEqual(message);
       }),
@@ -45,8 +45,8 @@ describe('StreamFramer', () => {
     );
   });
 
-  it('waits until the message is complete', () => {
-    fc.assert(
+  it('waits until the message is complete', async () => {
+    await fc.assert(
       fc.property(pushPull, (message) => {
         const bytes = encodePushPull(message);
         const framer = framerOf(plain);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   arbitraryAnyCommand,
@@ -42,8 +42,8 @@ describe('the mökv formats', () => {
     ]).toEqual(['000a0161120162', '000a02c3a4', '010a0161']);
   });
 
-  it('are the messages of its client API behind a type byte', () => {
-    fc.assert(
+  it('are the messages of its client API behind a type byte', async () => {
+    await fc.assert(
       fc.property(arbitraryCommand, (command) => {
         const text = Buffer.from(command.key, 'latin1').toString();
         if (command.type === 'delete') {
@@ -71,8 +71,8 @@ describe('the mökv formats', () => {
     });
   });
 
-  it('hold plain sets and deletes without a request, and nothing else', () => {
-    fc.assert(
+  it('hold plain sets and deletes without a request, and nothing else', async () => {
+    await fc.assert(
       fc.property(arbitraryAnyCommand, (command) => {
         const keys = Object.keys(command).filter(
           (name) => !['type', 'key', 'value'].includes(name),
@@ -85,8 +85,8 @@ describe('the mökv formats', () => {
 });
 
 describe('a batch', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(fc.array(arbitraryAnyCommand), fc.maxSafeNat(), (commands, timeMs) => {
         const read = decodeCommands(encodeBatch(timeMs, commands));
         expect(withoutHashes(read)).toEqual({
@@ -109,6 +109,13 @@ describe('a batch', () => {
     expect(hashOf({ ...set, value: Buffer.from('b') })).not.toBe(same);
     expect(hashOf({ ...set, ttlMs: 5 })).not.toBe(same);
     expect(hashOf({ type: 'delete', key, request })).not.toBe(same);
+  });
+
+  it('hashes a command with explicit defaults as earlier releases do, so that they can share retries', () => {
+    const request = { client: key, sequence: 1, firstOpen: 0 };
+    const set = { type: 'set', key, value: Buffer.from('a'), keepTtl: false, request } as const;
+    const [read] = decodeCommands(encodeBatch(1, [set])).commands;
+    expect(read).toMatchObject({ request: { commandHash: 8561213532128312 } });
   });
 
   it('copies its keys out of the entry', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { arbitraryAnyCommand } from '../../../../test/support/kv/arbitrary-commands.ts';
 import { mokv } from '../../../api/gen/messages.js';
@@ -20,8 +20,8 @@ const signedCommand = fc
   .map(([command, signature]): Command => ({ ...command, ...signature }));
 
 describe('a batch with plain sets', () => {
-  it('has the bytes that generated code writes', () => {
-    fc.assert(
+  it('has the bytes that generated code writes', async () => {
+    await fc.assert(
       fc.property(fc.array(signedCommand), fc.maxSafeNat(), (commands, timeMs) => {
         const expected = Round.encode({
           timeMs,
@@ -46,9 +46,9 @@ describe('a batch with plain sets', () => {
     }
   });
 
-  it('decodes like the generated code, even when corrupt', () => {
+  it('decodes like the generated code, even when corrupt', async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(signedCommand, { maxLength: 5 }), damage, (commands, changes) => {
         const data = Buffer.from(encodeBatch(1, commands));
         for (const [place, byte] of changes) {
@@ -76,8 +76,8 @@ describe('a batch with plain sets', () => {
 });
 
 describe('PlainSetReader', () => {
-  it('reads every valid plain set, and falls back to the generic decoder otherwise', () => {
-    fc.assert(
+  it('reads every valid plain set, and falls back to the generic decoder otherwise', async () => {
+    await fc.assert(
       fc.property(signedCommand, (command) => {
         const bytes = Buffer.from(CommandMessage.encode(messageOf(command)).finish());
         const read = new PlainSetReader(bytes).read(0, bytes.length);

@@ -251,7 +251,7 @@ export function revisionAt(
 ): number | undefined {
   const { compactedRevision } = history;
   let found = first > 0 && first >= compactedRevision ? first : undefined;
-  for (let low = Math.max(first, compactedRevision) + 1, high = last; low <= high; ) {
+  for (let low = Math.max(first, compactedRevision) + 1, high = last; low <= high;) {
     const middle = low + Math.floor((high - low) / 2);
     // Skip back over revisions without events, because they have no timestamp to compare.
     let revision = middle;

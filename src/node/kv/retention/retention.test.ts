@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   checkBackup,
@@ -100,9 +100,9 @@ function played(entries: readonly Command[][]) {
 }
 
 describe('after any writes, retained versions', () => {
-  it('are complete, and reconstruct each revision correctly or fail, even after a restore', () => {
+  it('are complete, and reconstruct each revision correctly or fail, even after a restore', async () => {
     let answered = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(log, (entries) => {
         const { store, model } = played(entries);
         model.checkRetainedVersions(store.view());
@@ -117,9 +117,9 @@ describe('after any writes, retained versions', () => {
     expect(answered).toBeGreaterThan(2000);
   });
 
-  it('and the history resolve each time correctly or fail', () => {
+  it('and the history resolve each time correctly or fail', async () => {
     let answered = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(log, range, (entries, asked) => {
         const { store, model, revisions } = played(entries);
         for (const [timeMs, revision] of revisions) {
@@ -135,8 +135,8 @@ describe('after any writes, retained versions', () => {
     expect(answered).toBeGreaterThan(200);
   });
 
-  it('and authors are the same on a node that starts from a snapshot', () => {
-    fc.assert(
+  it('and authors are the same on a node that starts from a snapshot', async () => {
+    await fc.assert(
       fc.property(log, fc.nat(14), (entries, cut) => {
         const { store } = played(entries);
         const other = reopened(played(entries.slice(0, cut)).store);

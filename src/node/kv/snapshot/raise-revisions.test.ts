@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { arbitraryBatches } from '../../../../test/support/kv/arbitrary-commands.ts';
 import { applyBatches } from '../../../../test/support/kv/store-model.ts';
@@ -39,8 +39,8 @@ describe('the revision of a jump', () => {
   });
 });
 
-it('a raised store has the same keys, changed in the same order at unused revisions', () => {
-  fc.assert(
+it('a raised store has the same keys, changed in the same order at unused revisions', async () => {
+  await fc.assert(
     fc.property(arbitraryBatches, (batches) => {
       const store = new Store();
       applyBatches(store, batches);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   arbitraryTimedBatches,
@@ -47,8 +47,8 @@ const batches = fc
   );
 
 describe('the history', () => {
-  it('is identical after a restart from a snapshot, and stays identical', () => {
-    fc.assert(
+  it('is identical after a restart from a snapshot, and stays identical', async () => {
+    await fc.assert(
       fc.property(batches, batches, (before, after) => {
         const store = raiseVersion(new Store());
         run(store, before);
@@ -62,8 +62,8 @@ describe('the history', () => {
     );
   });
 
-  it('gives the same outcomes on nodes with different history lengths at the upgrade', () => {
-    fc.assert(
+  it('gives the same outcomes on nodes with different history lengths at the upgrade', async () => {
+    await fc.assert(
       fc.property(batches, batches, (before, after) => {
         const store = new Store();
         run(store, before);

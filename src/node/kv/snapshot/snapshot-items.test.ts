@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { KeyRecord } from '../tree/key-record.ts';
@@ -14,11 +14,11 @@ const item = {
   leaseId: 7,
 };
 
-it('accepts keys only in ascending order, and finds them afterward', () => {
+it('accepts keys only in ascending order, and finds them afterward', async () => {
   // A 127-byte prefix exercises both one-byte and two-byte length varints.
   const ending = fc.array(fc.constantFrom(0, 1, 255), { maxLength: 3 });
   const key = ending.map((bytes) => byteStringOf(Buffer.from([...Buffer.alloc(127), ...bytes])));
-  fc.assert(
+  await fc.assert(
     fc.property(key, key, (first, second) => {
       const [reader, record] = [new ItemsReader(), new KeyRecord()];
       const taken = [first, second].map((each) => {

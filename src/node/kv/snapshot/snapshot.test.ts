@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   arbitraryAnyCommand,
@@ -20,8 +20,8 @@ import { alternatingBuffers, encodeKeys, encodeSnapshot } from './snapshot-write
 const oneKey = [{ type: 'set', key: byteStringOfText('k'), value: Buffer.from('v') }] as const;
 
 describe('a snapshot', () => {
-  it('restores the same store however it is chunked', () => {
-    fc.assert(
+  it('restores the same store however it is chunked', async () => {
+    await fc.assert(
       fc.property(arbitraryBatches, fc.array(fc.nat(300)), (batches, sizes) => {
         const store = storeOf(batches);
         const restored = restore(cut(snapshotOf(store), sizes), store.appliedIndex);
@@ -31,10 +31,10 @@ describe('a snapshot', () => {
     );
   });
 
-  it('passes verification if and only if it can be loaded', () => {
+  it('passes verification if and only if it can be loaded', async () => {
     const batches = fc.array(fc.array(arbitraryAnyCommand, { maxLength: 8 }), { maxLength: 12 });
     const flips = fc.array(fc.tuple(fc.nat(), fc.nat(7)), { minLength: 20, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, flips, (commands, places) => {
         const store = raiseVersion(new Store());
         applyBatches(store, commands);
@@ -67,8 +67,8 @@ describe('a snapshot', () => {
     expect([reader.keys, reader.footprint.bytes]).toEqual([500, 0]);
   });
 
-  it('plus the rest of the log is equivalent to the whole log', () => {
-    fc.assert(
+  it('plus the rest of the log is equivalent to the whole log', async () => {
+    await fc.assert(
       fc.property(arbitraryBatches, arbitraryBatches, (before, after) => {
         const store = storeOf(before);
         const restored = restore([snapshotOf(store)], store.appliedIndex);
@@ -80,9 +80,9 @@ describe('a snapshot', () => {
     );
   });
 
-  it('includes all state that affects later commands: expiry, leases, sessions and staged data', () => {
+  it('includes all state that affects later commands: expiry, leases, sessions and staged data', async () => {
     const batches = fc.array(fc.array(arbitraryAnyCommand, { maxLength: 8 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, batches, (before, after) => {
         const store = storeOf(before);
         const bytes = snapshotOf(store);
@@ -274,9 +274,9 @@ describe('a corrupt snapshot', () => {
     }
   });
 
-  it('either loads or fails with CORRUPT, never another error', () => {
+  it('either loads or fails with CORRUPT, never another error', async () => {
     const bytes = snapshotOf(storeOf([manyKeys(4, 8)]));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
         const damaged = Buffer.from(bytes);
         damaged[at] = byte;
@@ -381,7 +381,7 @@ function framed(...records: readonly Uint8Array[]): Buffer {
 
 function messagesOf(snapshot: Buffer): Buffer[] {
   const messages: Buffer[] = [];
-  for (let at = 0; at < snapshot.length; ) {
+  for (let at = 0; at < snapshot.length;) {
     const end = at + 8 + Number(snapshot.readBigUInt64BE(at));
     messages.push(snapshot.subarray(at + 8, end));
     at = end;

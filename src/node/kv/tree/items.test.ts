@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { seededRandom, testSeed } from '../../../../test/support/seeded-random.ts';
@@ -39,9 +39,9 @@ interface Modelled {
 }
 
 describe('items', () => {
-  it('match the model, as do their clones and removed ranges', () => {
+  it('match the model, as do their clones and removed ranges', async () => {
     const steps = fc.array(fc.tuple(arbitraryStep, fc.nat(5)), { minLength: 8, maxLength: 16 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.nat(), (taken, seed) => {
         const random = seededRandom(seed);
         const all = [loaded(random)];

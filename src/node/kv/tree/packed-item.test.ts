@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
@@ -64,16 +64,16 @@ const records: fc.Arbitrary<KeyRecord> = fc.record(
 );
 
 describe('a packed item', () => {
-  it('matches the protobuf encoding', () => {
-    fc.assert(
+  it('matches the protobuf encoding', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         expect(writtenOf(record)).toEqual(encoded(record));
       }),
     );
   });
 
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         const packed = pack(record.key, record);
         expect({ key: keyOf(packed), ...unpack(packed) }).toEqual(record);
@@ -84,8 +84,8 @@ describe('a packed item', () => {
     );
   });
 
-  it('is read from an event record just as the generic decoder reads it', () => {
-    fc.assert(
+  it('is read from an event record just as the generic decoder reads it', async () => {
+    await fc.assert(
       fc.property(records, positive, fc.boolean(), (record, eventRevision, expired) => {
         const { key, leaseAlias: _, ...item } = record;
         const packed = pack(key, item);
@@ -113,16 +113,16 @@ describe('a packed item', () => {
     );
   });
 
-  it('holds a value of any size', () => {
-    const [record] = fc.sample(records, 1) as [KeyRecord];
+  it('holds a value of any size', async () => {
+    const [record] = (await fc.sample(records, { numRuns: 1 })) as [KeyRecord];
     const { key, ...item } = { ...record, value: byteStringOf(Buffer.alloc(2 ** 21, 0xff)) };
     const read = unpack(pack(key, item));
     expect({ ...read, value: stringOf(read.value) }).toEqual(item);
   });
 
-  it('has its key compared in byte order', () => {
+  it('has its key compared in byte order', async () => {
     const short = fc.uint8Array({ maxLength: 3, min: 126, max: 129 });
-    fc.assert(
+    await fc.assert(
       fc.property(records, short, short, (record, one, other) => {
         const packed = pack(byteStringOf(one), record);
         const order = compareKey(packed, byteStringOf(other));
@@ -134,8 +134,8 @@ describe('a packed item', () => {
     );
   });
 
-  it('falls back to the generic decoder if a changed byte alters its meaning', () => {
-    fc.assert(
+  it('falls back to the generic decoder if a changed byte alters its meaning', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (record, place, change) => {
         const damaged = writtenOf(record);
         const at = place % damaged.length;
@@ -146,8 +146,8 @@ describe('a packed item', () => {
     );
   });
 
-  it('falls back to the generic decoder if truncated or followed by extra bytes', () => {
-    fc.assert(
+  it('falls back to the generic decoder if truncated or followed by extra bytes', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(), (record, place) => {
         const written = writtenOf(record);
         const short = written.subarray(0, place % written.length);

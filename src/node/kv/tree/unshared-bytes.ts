@@ -52,7 +52,7 @@ export function estimateUnsharedBytes(
       end += child.memoryBytes;
     }
     if (!isLeaf(node)) return;
-    for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes; ) {
+    for (const leafBytes = bytesOfLeaf(node); offset < start + node.memoryBytes;) {
       // Samples are spaced according to `memoryBytes`, which overestimates a leaf's size. Scale each sample's offset
       // and weight down to the leaf's actual size.
       const scale = leafBytes / node.memoryBytes;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
@@ -22,7 +22,7 @@ const report = (state: StateView) =>
 
 it('is the same on a node that starts from snapshots, whatever was applied', async () => {
   await fc.assert(
-    fc.asyncProperty(arbitraryTimedBatches, fc.boolean(), async (batches, isRaised) => {
+    fc.property(arbitraryTimedBatches, fc.boolean(), async (batches, isRaised) => {
       const fresh = () => (isRaised ? raiseVersion(new Store()) : new Store());
       const steady = fresh();
       let restarted = fresh();

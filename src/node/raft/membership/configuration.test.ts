@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { raftConfiguration } from '../../../../test/support/transport/arbitrary-raft-messages.ts';
 import type { Configuration } from './configuration.ts';
@@ -45,14 +45,14 @@ describe('the configuration codec', () => {
     ).toBe(goBytes.replace(/02$/, '01'));
   });
 
-  it('decodes every configuration that it has encoded', () => {
+  it('decodes every configuration that it has encoded', async () => {
     const property = fc.property(raftConfiguration, (configuration) => {
       expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual(configuration);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  it('rejects corrupt bytes with CORRUPT, or finds a valid configuration in them', () => {
+  it('rejects corrupt bytes with CORRUPT, or finds a valid configuration in them', async () => {
     const damage = fc.record({ at: fc.nat(), byte: fc.nat(255) });
     const property = fc.property(raftConfiguration, damage, (configuration, { at, byte }) => {
       const bytes = encodeConfiguration(configuration);
@@ -63,7 +63,7 @@ describe('the configuration codec', () => {
         expect(error).toMatchObject({ code: 'CORRUPT' });
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it.each([

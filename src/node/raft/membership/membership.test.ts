@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Configuration,
@@ -70,14 +70,14 @@ describe('configurationAfter', () => {
     expect(configurationAfter(alone, { type: 'demoteVoter', id: 'a' })).toEqual(refusal);
   });
 
-  it('changes at most one voter, so that old and new quorums overlap', () => {
+  it('changes at most one voter, so that old and new quorums overlap', async () => {
     const name = fc.constantFrom('a', 'b', 'c', 'd');
     const change = fc.record({
       type: fc.constantFrom('addVoter', 'addNonvoter', 'demoteVoter', 'removeServer'),
       id: name,
       address: fc.constantFrom('a', 'b', 'c', 'd').map((host) => `${host}:1`),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change), (changes) => {
         let configuration: Configuration = { servers: [server('a')] };
         for (const next of changes) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Configuration } from './configuration.ts';
 import { hasQuorum, quorumIndex } from './quorum.ts';
@@ -29,8 +29,8 @@ describe('a quorum', () => {
     expect(quorumIndex(configurationOf(3, 5), (id) => (Number(id) >= 2 ? 9 : 1))).toBe(1);
   });
 
-  it('has reached exactly the indices up to the quorum index', () => {
-    fc.assert(
+  it('has reached exactly the indices up to the quorum index', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 7 }), (indices) => {
         const configuration = configurationOf(indices.length, 2);
         const index = quorumIndex(configuration, (id) => indices[Number(id)] ?? 99);

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteQueue } from './byte-queue.ts';
 
 describe('ByteQueue', () => {
-  it('returns bytes in FIFO order for any sequence of pushes and takes', () => {
+  it('returns bytes in FIFO order for any sequence of pushes and takes', async () => {
     const step = fc.oneof(
       fc.record({ push: fc.uint8Array({ maxLength: 10_000 }) }),
       fc.record({ take: fc.double({ min: 0, max: 1, noNaN: true }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const queue = new ByteQueue();
         let model = Buffer.alloc(0);

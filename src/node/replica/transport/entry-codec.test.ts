@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { normalizeAppendedAt } from './entry-codec.ts';
 
@@ -32,8 +32,8 @@ describe('normalizeAppendedAt', () => {
     expect(() => normalized(given)).toThrow('Raft peer sent a time');
   });
 
-  it('returns a 15-byte version 1 time, an empty time or an error for any input', () => {
-    fc.assert(
+  it('returns a 15-byte version 1 time, an empty time or an error for any input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
         try {
           const time = normalizeAppendedAt(bytes);

@@ -1,5 +1,5 @@
 import { type Duplex, duplexPair } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   exampleSnapshot,
@@ -207,14 +207,14 @@ describe('an inbound connection', () => {
 });
 
 describe('ResponseQueue', () => {
-  it('releases responses in request order, regardless of completion order', () => {
+  it('releases responses in request order, regardless of completion order', async () => {
     const order = fc.uniqueArray(fc.nat(50), { minLength: 1 }).chain((rpcIds) =>
       fc.record({
         rpcIds: fc.constant(rpcIds),
         settled: fc.shuffledSubarray(rpcIds, { minLength: rpcIds.length }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(order, ({ rpcIds, settled }) => {
         const queue = new ResponseQueue();
         for (const rpcId of rpcIds) queue.open(rpcId);

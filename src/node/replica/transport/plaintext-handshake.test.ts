@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { heartbeat } from '../../../../test/support/transport/example-messages.ts';
@@ -114,12 +114,12 @@ describe('without TLS', () => {
       .map(([place, byte]) => Buffer.from(greeting.with(place, byte)));
     const bytes = fc.oneof(nearly, fc.uint8Array({ minLength: 1, maxLength: 40 }));
     await fc.assert(
-      fc.asyncProperty(bytes, async (said) => {
+      fc.property(bytes, async (said) => {
         fc.pre(!Buffer.from(said).subarray(0, greeting.length).equals(Buffer.from(greeting)));
         const socket = connect(two.port, '127.0.0.1');
         socket.on('error', () => {}); // a reset counts as a close
         const heard: Buffer[] = [];
-        socket.on('data', (chunk) => heard.push(chunk));
+        socket.on('data', (chunk: Buffer) => heard.push(chunk));
         socket.write(Buffer.of(1));
         socket.end(said);
         await waitForClose(socket);
@@ -225,7 +225,7 @@ class GoNode {
     const index = this.#sockets.push(socket) - 1;
     this.received.push(Buffer.alloc(0));
     socket.on('error', () => {}); // only the close matters
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const all = Buffer.concat([this.received[index] ?? Buffer.alloc(0), chunk]);
       this.received[index] = all;
       if (all.length > 1 && (all[1] ?? 0) > 4) socket.end();

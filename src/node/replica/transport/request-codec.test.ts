@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   raftRequest,
@@ -44,8 +44,8 @@ function append(overrides: Partial<AppendEntries> = {}): AppendEntries {
 }
 
 describe('the request codec', () => {
-  it('round-trips any request, filling in fields absent from the wire from the receiver', () => {
-    fc.assert(
+  it('round-trips any request, filling in fields absent from the wire from the receiver', async () => {
+    await fc.assert(
       fc.property(raftRequest, fc.nat(2 ** 33), (request, bodyBytes) => {
         const body = request.type === 'installSnapshot' ? bodyBytes : 0;
         const receiver = { rpcId: request.rpcId, id: request.to, address: request.toAddress };
@@ -58,11 +58,11 @@ describe('the request codec', () => {
     );
   });
 
-  it('round-trips any response to any request', () => {
+  it('round-trips any response to any request', async () => {
     const pair = raftRequest.chain((request) =>
       fc.tuple(fc.constant(request), raftResponseTo(request)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(pair, ([request, response]) => {
         expect(decodeResponse(encodeResponse(response), request)).toEqual({
           type: 'answered',

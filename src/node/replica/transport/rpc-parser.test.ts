@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   raftRequest,
@@ -39,8 +39,8 @@ const hex = (frames: readonly Buffer[]) => frames.map((frame) => frame.toString(
 describe('the parsers', () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 5 });
 
-  it('parse the same requests however the stream is split', () => {
-    fc.assert(
+  it('parse the same requests however the stream is split', async () => {
+    await fc.assert(
       fc.property(fc.array(raftRequest, { maxLength: 5 }), sizes, (requests, chunkSizes) => {
         const frames = requests.map((request) => encodeRequest(request));
         const chunks = cut(Buffer.concat(frames), chunkSizes);
@@ -50,9 +50,9 @@ describe('the parsers', () => {
     );
   });
 
-  it('parse the same responses however the stream is split', () => {
+  it('parse the same responses however the stream is split', async () => {
     const responses = fc.array(raftRequest.chain(raftResponseTo), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(responses, sizes, (messages, chunkSizes) => {
         const frames = messages.map(encodeResponse);
         const chunks = cut(Buffer.concat(frames), chunkSizes);
@@ -180,10 +180,10 @@ describe('hostile requests', () => {
     expect(() => longer.next()).toThrow('value longer than');
   });
 
-  it('random bytes produce only coded errors', () => {
+  it('random bytes produce only coded errors', async () => {
     const type = fc.constantFrom(0, 1, 2, 3, 4, 0x40);
     const noise = fc.uint8Array({ maxLength: 100 });
-    fc.assert(
+    await fc.assert(
       fc.property(type, fc.nat(15), noise, (rpcType, pairs, rest) => {
         const parser = new RequestParser();
         parser.push(Uint8Array.of(rpcType, 0x80 | pairs, ...rest));
@@ -198,9 +198,9 @@ describe('hostile requests', () => {
     );
   });
 
-  it('mutated requests produce only coded errors or messages', () => {
+  it('mutated requests produce only coded errors or messages', async () => {
     const mutation = fc.record({ at: fc.nat(), byte: fc.nat(255) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         raftRequest,
         fc.array(mutation, { minLength: 1, maxLength: 4 }),

@@ -35,7 +35,7 @@ describe('snapshots', () => {
       openSnapshot: async () => ({
         sizeBytes,
         chunks: (async function* () {
-          for (; read < sizeBytes; ) {
+          for (; read < sizeBytes;) {
             read += chunkBytes;
             aheadMax = Math.max(aheadMax, read - written);
             yield chunk;

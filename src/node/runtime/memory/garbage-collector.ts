@@ -1,4 +1,4 @@
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -46,7 +46,7 @@ export class GarbageCollector {
       const kinds = list
         .getEntries()
         .filter(({ startTime }) => startTime > this.#fullAtMs)
-        .map((entry) => 'detail' in entry && (entry.detail as NodeGCPerformanceDetail).kind);
+        .map((entry) => 'detail' in entry && (entry.detail as { kind: number }).kind);
       if (kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) this.#recordUsage('full');
       else if (kinds.includes(constants.NODE_PERFORMANCE_GC_MINOR)) this.#recordUsage('young');
     }).observe({ type: 'gc' });

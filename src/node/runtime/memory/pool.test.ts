@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { clientCosts, computeBudget, computeStateLimits } from './budget.ts';
 import { clientOvershoot, MemoryPool } from './pool.ts';
@@ -26,8 +26,8 @@ function releasedShares(bytes: number, keptBytes: number) {
 const sizes = fc.oneof(fc.integer({ min: 256, max: 4096 }), fc.integer({ min: 256, max: 262_144 }));
 const histories = fc.oneof(fc.constantFrom(8, 16, 32, 64), fc.integer({ min: 8, max: 4096 }));
 
-it('admits the maximum store, clients and log of 0.3.0 together', () => {
-  fc.assert(
+it('admits the maximum store, clients and log of 0.3.0 together', async () => {
+  await fc.assert(
     fc.property(sizes, histories, (mebibytes, history) => {
       const pool = poolOf(mebibytes, history * MiB);
       const keptBytes = pool.limitOf('history') + pool.limitOf('sessions');
@@ -50,12 +50,12 @@ it('has room for the connections and watches of 0.2.0 next to a small store in 1
   );
 });
 
-it('stays within its size when every consumer grows to its limit, in any order', () => {
+it('stays within its size when every consumer grows to its limit, in any order', async () => {
   const order = fc.shuffledSubarray(
     ['store', 'history', 'sessions', 'clients', 'log', 'calls', 'pinned'] as const,
     { minLength: 7 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 512, max: 65_536 }), order, (mebibytes, consumers) => {
       const pool = poolOf(mebibytes);
       // In the second pass, borrowers release whatever exceeds their limit.

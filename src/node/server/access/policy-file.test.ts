@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AclModel } from './acl-model.ts';
 import { parsePolicy } from './policy-file.ts';
@@ -125,7 +125,7 @@ describe('parsePolicy', () => {
 describe('the policy parser', () => {
   const model = { roles: true, denies: true, text: '' };
 
-  it('round-trips rules with arbitrary fields', () => {
+  it('round-trips rules with arbitrary fields', async () => {
     const field = fc
       .string({ minLength: 1, maxLength: 20 })
       .filter((text) => !/[*\r\n]/.test(text) && text.trim() !== '');
@@ -137,7 +137,7 @@ describe('the policy parser', () => {
     });
     const selector = (one: object): string => JSON.stringify(one);
     const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(rule, { selector, maxLength: 10 }), (rules) => {
         const lines = rules.map(({ subject, object, action, effect }) =>
           ['p', quote(subject), quote(object), action, effect].join(', '),
@@ -147,9 +147,9 @@ describe('the policy parser', () => {
     );
   });
 
-  it('returns rules or throws CONFIG for any input', () => {
+  it('returns rules or throws CONFIG for any input', async () => {
     const part = fc.constantFrom('p', 'g', ', ', '"', 'a', '*', 'admin', 'cluster', 'allow', '\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: part, maxLength: 40 }), (text) => {
         try {
           expect(parsePolicy(text, 'f', model).rules).toBeInstanceOf(Array);

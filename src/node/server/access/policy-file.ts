@@ -203,7 +203,7 @@ function checkRoles(roles: ReadonlyMap<string, readonly string[]>, file: string)
 function parseFields(line: Line): string[] {
   const fields: string[] = [];
   const pattern = /(?:\s*"((?:[^"]|"")*)"\s*|([^",]*))(,|$)/y;
-  for (let separator = ','; separator === ','; ) {
+  for (let separator = ','; separator === ',';) {
     const match = pattern.exec(line.text);
     if (match === null) throw policyError(line, 'unexpected quote');
     const field = match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '';

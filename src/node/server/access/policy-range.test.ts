@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { modelText } from '../../../pki/default-acl.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
@@ -76,7 +76,7 @@ describe('range permission', () => {
     const rule = fc.tuple(object, fc.constantFrom('allow', 'deny'));
     const range = fc.record({ prefix: text, start: text, end: text });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(rule, { maxLength: 6, selector: String }),
         range,
         fc.array(

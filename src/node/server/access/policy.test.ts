@@ -1,5 +1,5 @@
 import { Enforcer, newEnforcer, newModelFromString } from 'casbin';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { modelText, policyText } from '../../../pki/default-acl.ts';
@@ -87,7 +87,7 @@ describe('Policy', () => {
     );
     const grouping = fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.constantFrom('role1', 'role2'));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(rule, { maxLength: 12, selector: String }),
         fc.uniqueArray(grouping, { maxLength: 4, selector: String }),
         fc.array(fc.tuple(name, fc.constantFrom('produce', 'consume'), key), { minLength: 30 }),

@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { anyItems } from '../../../../test/support/kv/any-items.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { encodeKeyValues, toKeyValue } from './key-values.ts';
 
-it('encodes keys and values as the generated code does, with leases even if only keys are requested', () => {
+it('encodes keys and values as the generated code does, with leases even if only keys are requested', async () => {
   const requests = fc.record({ keysOnly: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(anyItems, requests, (items, request) => {
       const kvs = [...items.entries()].map(([key, item]) => ({
         ...toKeyValue(bytesOf(key), item),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { itemsOf } from '../../../../test/support/kv/any-items.ts';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
@@ -28,7 +28,7 @@ it('matches a naive filter, sort and limit', async () => {
     minModRevision: fc.constantFrom(0, 5, 12),
   });
   await fc.assert(
-    fc.asyncProperty(requests, async (request) => {
+    fc.property(requests, async (request) => {
       const sign = request.sortOrder === pb.RangeRequest.SortOrder.DESCEND ? -1 : 1;
       const targetOf = ([key, item]: ItemEntry): number =>
         Number(

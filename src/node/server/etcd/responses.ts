@@ -162,7 +162,7 @@ export class ResponseEncoder {
     request: pb.IRangeRequest,
   ): Promise<MessageParts> {
     const encoded = [head];
-    for (let from = 0; from < entries.length; ) {
+    for (let from = 0; from < entries.length;) {
       const { part, bytes } = partAt(entries, from, request);
       from += part.length;
       const wait = this.#memory?.grow(bytes);

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ObjectSplitter } from './object-splitter.ts';
 
-it('finds objects regardless of chunk boundaries', () => {
+it('finds objects regardless of chunk boundaries', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'{}[]",\\ö ') });
   const object = fc
     .dictionary(text, fc.oneof(text, fc.jsonValue()))
     .map((one) => JSON.stringify(one));
   const gap = fc.constantFrom('', '\r\n', ' \t');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(object),
       gap,

@@ -1,5 +1,5 @@
 import { deflateSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MokvError } from '../../../shared/errors.ts';
 import { decompressMessage, type Frame, FrameReader, frameResponse } from './message-frames.ts';
@@ -7,10 +7,10 @@ import { decompressMessage, type Frame, FrameReader, frameResponse } from './mes
 const messageBytesMax = 100;
 
 describe('FrameReader', () => {
-  it('reassembles messages regardless of chunk boundaries', () => {
+  it('reassembles messages regardless of chunk boundaries', async () => {
     const message = fc.uint8Array({ maxLength: messageBytesMax });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 50 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 5 }), cuts, (messages, lengths) => {
         const bytes = Buffer.concat(messages.map((one) => frameResponse(one)));
         const found = readInPieces(bytes, lengths);

@@ -141,7 +141,7 @@ export async function forEachRequest<Request>(
   handle: (request: Request) => Promise<void>,
 ): Promise<void> {
   const iterator = requests[Symbol.asyncIterator]();
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     hasMore = await iterator
       .next()
       .then((next) => !next.done && handle(next.value).then(() => true));

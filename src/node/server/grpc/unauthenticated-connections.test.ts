@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { badHttp1, badHttp2 } from '../../../../test/support/server/bad-requests.ts';
@@ -248,7 +248,7 @@ describe.each([
   it.each([false, true])('leak nothing (with a token: %s)', async (hasToken) => {
     const { revision } = server.node;
     await fc.assert(
-      fc.asyncProperty(requests(hasToken ? token : 'wrong'), async (pieces) => {
+      fc.property(requests(hasToken ? token : 'wrong'), async (pieces) => {
         const socket = (await open(protocol)).resume();
         const closed = new Promise((resolve) => socket.once('close', resolve));
         for (const piece of pieces) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { framesIn } from '../../../../test/support/transport/http2-frames.ts';
 import { ReceiveFlow, ReceiveState, SendFlow, type SendingStream } from './flow-control.ts';
@@ -59,7 +59,7 @@ class Peer {
 type Step = (peer: Peer) => void;
 
 describe('SendFlow', () => {
-  it('sends all data in order, respects every window, and runs each callback once', () => {
+  it('sends all data in order, respects every window, and runs each callback once', async () => {
     const streamIndex = fc.nat(2);
     const give: fc.Arbitrary<Step> = fc
       .tuple(streamIndex, fc.oneof(fc.nat(100), fc.nat(100_000)))
@@ -103,7 +103,7 @@ describe('SendFlow', () => {
     );
     const receive: fc.Arbitrary<Step> = fc.constant((peer) => peer.receive());
     const step = fc.oneof(give, end, widen, widenStream, change, hold, receive);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const peer = new Peer();
         for (const one of steps) one(peer);
@@ -228,10 +228,10 @@ class Client {
 }
 
 describe('ReceiveFlow', () => {
-  it('lets a client send all requested data and the next length prefix, regardless of other streams', () => {
+  it('lets a client send all requested data and the next length prefix, regardless of other streams', async () => {
     const id = fc.nat(9).map((index) => 2 * index + 1);
     const step = fc.tuple(fc.boolean(), id, fc.integer({ min: 1, max: 400_000 }), fc.nat(500));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 50 }), fc.nat(2 ** 20), (steps, unaskedBytesMax) => {
         const client = new Client(10, unaskedBytesMax);
         for (const [sends, one, bytes, ms] of steps) {

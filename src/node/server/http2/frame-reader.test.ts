@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   frame,
@@ -8,7 +8,7 @@ import {
 import { FrameReader } from './frame-reader.ts';
 
 describe('FrameReader', () => {
-  it('emits the same frames regardless of chunk boundaries', () => {
+  it('emits the same frames regardless of chunk boundaries', async () => {
     const anyFrame = fc
       .tuple(
         fc.nat(255),
@@ -27,7 +27,7 @@ describe('FrameReader', () => {
         maxLength: 50,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyFrame, { maxLength: 5 }), cuts, (frames, lengths) => {
         const bytes = Buffer.concat(frames);
         expect(splitInPieces(bytes, lengths)).toEqual(framesIn(bytes));

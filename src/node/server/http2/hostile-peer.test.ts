@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TestConnection } from '../../../../test/support/transport/http2-connection.ts';
 import {
@@ -97,7 +97,7 @@ describe('a hostile peer of a ServerConnection', () => {
     expect(connection.take()).toEqual([expect.stringMatching(/^GOAWAY 0 last 0 code 11 /)]);
   });
 
-  it('cannot cause an exception with arbitrary frames', () => {
+  it('cannot cause an exception with arbitrary frames', async () => {
     const type = fc.oneof(fc.nat(9), fc.nat(255));
     const streamId = fc.oneof(fc.nat(8), fc.nat(2 ** 31 - 1));
     const block = fc.constantFrom(
@@ -112,7 +112,7 @@ describe('a hostile peer of a ServerConnection', () => {
       { weight: 9, arbitrary: anyFrame },
       { weight: 1, arbitrary: fc.uint8Array({ maxLength: 30 }).map((bytes) => Buffer.from(bytes)) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(3), (steps, answered) => {
         const connection = TestConnection.settled();
         for (const bytes of steps) {
@@ -128,7 +128,7 @@ describe('a hostile peer of a ServerConnection', () => {
     );
   });
 
-  it('gets the same output regardless of chunk boundaries', () => {
+  it('gets the same output regardless of chunk boundaries', async () => {
     const bytes = Buffer.concat([
       greeting,
       requestHeaders(1, { 'grpc-timeout': '1S' }),
@@ -141,7 +141,7 @@ describe('a hostile peer of a ServerConnection', () => {
     const whole = new TestConnection();
     whole.receive(bytes);
     const expected = { events: whole.events, output: whole.take() };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(bytes.length), { maxLength: 20 }), (cuts) => {
         const cut = new TestConnection();
         const at = [0, ...cuts.sort((a, b) => a - b), bytes.length];

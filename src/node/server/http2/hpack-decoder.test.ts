@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HeaderField } from './header-field.ts';
 import { HpackDecoder } from './hpack-decoder.ts';
@@ -97,14 +97,14 @@ describe('HpackDecoder', () => {
     }
   });
 
-  it('reads back what encodeHeaderBlock writes', () => {
+  it('reads back what encodeHeaderBlock writes', async () => {
     const name = fc.stringMatching(/^[a-z][a-z0-9-]{0,200}$/);
     const value = fc.string({
       maxLength: 300,
       unit: fc.integer({ min: 0, max: 255 }).map((byte) => String.fromCharCode(byte)),
     });
     const known = fc.constantFrom('content-type', ':status', 'grpc-status');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.oneof(name, known), value)), (fields) => {
         const found = decoded(new HpackDecoder(), encodeHeaderBlock(fields));
         expect(found.map((field) => [field.name, field.value])).toEqual(fields);
@@ -151,8 +151,8 @@ describe('HpackDecoder', () => {
     );
   });
 
-  it('terminates on arbitrary input with either fields or a decoding error', () => {
-    fc.assert(
+  it('terminates on arbitrary input with either fields or a decoding error', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 5 }), (blocks) => {
         const decoder = new HpackDecoder();
         try {

@@ -10,7 +10,7 @@ import {
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createServer as createTlsServer } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { TestAuthority } from '../../../../test/support/server/tls-identities.ts';
@@ -171,7 +171,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
       fc.stringMatching(/^[!-~]{0,200}$/),
       { maxKeys: 10 },
     );
-    const requests = fc.sample(fc.tuple(path, timeout, more), 200);
+    const requests = await fc.sample(fc.tuple(path, timeout, more), { numRuns: 200 });
     for (const [one, at, fields] of requests) {
       const headers = { ':method': 'POST', ':path': one, ...fields };
       const stream = session.request(

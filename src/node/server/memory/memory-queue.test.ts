@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MemoryQueue, type Reservation, type Share } from './memory-queue.ts';
 
@@ -17,9 +17,9 @@ const isGranted = ({ granted }: Reservation) => granted === undefined;
 const reservations = (share: Share, count: number) =>
   Array.from({ length: count }, () => share.reserve(10));
 
-it('eventually grants every reservation, and exceeds its limit by at most one', () => {
+it('eventually grants every reservation, and exceeds its limit by at most one', async () => {
   const wish = fc.tuple(fc.nat(5), fc.integer({ min: 1, max: 150 }), fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(wish, { maxLength: 40, size: 'max' }), (wishes) => {
       const queue = new Queue();
       const shares = [{}, {}].flatMap((user) => [1, 2, 3].map(() => queue.share(user)));

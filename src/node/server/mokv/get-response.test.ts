@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { kvService } from '../../../api/services.ts';
 import {
@@ -45,12 +45,12 @@ function expectGeneratedMessage(key: string, read: Omit<Found, 'key'>): void {
   );
 }
 
-it('encodes the same message as the generated code', () => {
+it('encodes the same message as the generated code', async () => {
   const found = fc.record(
     { item, revision: number, ageMs: number },
     { requiredKeys: ['item', 'revision'] },
   );
-  fc.assert(fc.property(text, found, expectGeneratedMessage));
+  await fc.assert(fc.property(text, found, expectGeneratedMessage));
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { anyItems } from '../../../../test/support/kv/any-items.ts';
 import { prefixBytes } from '../../../api/message-frame.ts';
@@ -6,11 +6,11 @@ import { keysService } from '../../../api/services.ts';
 import { RangeItems } from './range-items.ts';
 import { entryMessage, keyMessage } from './responses.ts';
 
-it('encodes items as the generated code does', () => {
+it('encodes items as the generated code does', async () => {
   const clock = { timeMs: 1000 };
   const { responseSerialize } = keysService.range;
   const requests = fc.record({ keysOnly: fc.boolean(), authors: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyItems, { maxLength: 3 }), requests, (chunks, request) => {
       const encoder = new RangeItems(request, clock);
       for (const entries of chunks.map((chunk) => chunk.entries())) {

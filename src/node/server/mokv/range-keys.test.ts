@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { itemsOf } from '../../../../test/support/kv/any-items.ts';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
@@ -395,7 +395,7 @@ it('returns the same result whether groups are counted in the tree or scanned', 
     countOnly: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(text, { maxLength: 300, size: 'max' }),
       requests,
       async (keys, request) => {

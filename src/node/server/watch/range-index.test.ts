@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { contains, type KeyRange } from '../../kv/key-range.ts';
@@ -9,8 +9,8 @@ const member = fc.record({
   range: fc.record({ start: key, end: fc.option(key, { nil: undefined }) }),
 });
 
-it('finds exactly the ranges that contain a key, after any additions and removals', () => {
-  fc.assert(
+it('finds exactly the ranges that contain a key, after any additions and removals', async () => {
+  await fc.assert(
     fc.property(
       fc.array(member, { maxLength: 40 }),
       fc.array(fc.nat(39), { maxLength: 30 }),

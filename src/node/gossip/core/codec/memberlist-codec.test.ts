@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { memberlistMessage } from '../../../../../test/support/gossip/arbitrary-gossip.ts';
 import { decodeMessage, encodeMessage } from './memberlist-codec.ts';
@@ -24,8 +24,8 @@ const alive = (fields: Record<string, string>) => {
 };
 
 describe('encodeMessage', () => {
-  it('round-trips through decodeMessage', () => {
-    fc.assert(
+  it('round-trips through decodeMessage', async () => {
+    await fc.assert(
       fc.property(memberlistMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),
@@ -111,8 +111,8 @@ describe('decodeMessage', () => {
     expect(decodeMessage(alive({ Vsn: vsn }))).toMatchObject({ vsn: Buffer.alloc(length, 1) });
   });
 
-  it('decodes random bytes after every type byte or throws CORRUPT', () => {
-    fc.assert(
+  it('decodes random bytes after every type byte or throws CORRUPT', async () => {
+    await fc.assert(
       fc.property(fc.nat(15), fc.uint8Array({ maxLength: 60 }), (type, noise) => {
         try {
           decodeMessage(Buffer.concat([Buffer.of(type), noise]));

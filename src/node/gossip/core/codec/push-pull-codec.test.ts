@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pushPull } from '../../../../../test/support/gossip/arbitrary-gossip.ts';
 import type { PushPull, PushPullNode } from '../messages.ts';
@@ -30,8 +30,8 @@ function decode(bytes: Uint8Array): { readonly message: PushPull; readonly steps
 }
 
 describe('PushPullDecoder', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(pushPull, (original) => {
         expect(decode(encodePushPull(original)).message).toEqual(original);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { serfMessage } from '../../../../../test/support/gossip/arbitrary-gossip.ts';
 import { decodeSerfMessage, encodeSerfMessage } from './serf-codec.ts';
@@ -8,8 +8,8 @@ const raw = (value: string) =>
   (0xa0 + value.length).toString(16) + Buffer.from(value).toString('hex');
 
 describe('encodeSerfMessage', () => {
-  it('round-trips through decodeSerfMessage', () => {
-    fc.assert(
+  it('round-trips through decodeSerfMessage', async () => {
+    await fc.assert(
       fc.property(serfMessage, (message) => {
         expect(decodeSerfMessage(encodeSerfMessage(message))).toEqual(message);
       }),
@@ -97,8 +97,8 @@ describe('decodeSerfMessage', () => {
     );
   });
 
-  it('decodes random bytes after every type byte or throws CORRUPT', () => {
-    fc.assert(
+  it('decodes random bytes after every type byte or throws CORRUPT', async () => {
+    await fc.assert(
       fc.property(fc.nat(10), fc.uint8Array({ maxLength: 60 }), (type, noise) => {
         try {
           decodeSerfMessage(Buffer.concat([Buffer.of(type), noise]));

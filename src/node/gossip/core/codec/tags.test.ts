@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeTags, encodeTags } from './tags.ts';
 
 describe('tags', () => {
-  it('round-trip in order', () => {
+  it('round-trip in order', async () => {
     const pairs = fc.array(fc.tuple(fc.string({ maxLength: 20 }), fc.string({ maxLength: 20 })), {
       maxLength: 5,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (list) => {
         const tags = new Map(list);
         expect([...decodeTags(encodeTags(tags))]).toEqual([...tags]);

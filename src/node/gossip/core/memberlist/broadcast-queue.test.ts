@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BroadcastQueue } from './broadcast-queue.ts';
 
@@ -74,10 +74,10 @@ describe('a broadcast queue', () => {
     expect([queue.prune(2), numbers(queue.take(fill))]).toEqual([1, [3, 2]]);
   });
 
-  it('never exceeds the budget and eventually sends every message', () => {
+  it('never exceeds the budget and eventually sends every message', async () => {
     const lengths = fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 60 });
     const budgets = fc.integer({ min: 62, max: 400 });
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, budgets, (all, budget) => {
         const queue = new BroadcastQueue();
         for (const length of all) queue.push(message(0, length));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasMatch } from './query-filter.ts';
 
@@ -41,7 +41,7 @@ describe('hasMatch', () => {
     expect(hasMatch('a?'.repeat(300), 'a')).toBe(false);
   });
 
-  it('agrees with JavaScript on the syntax that both have', () => {
+  it('agrees with JavaScript on the syntax that both have', async () => {
     const atom = fc.constantFrom('a', 'b', '.', '[ab]', '[^a]', '(a|b)', '(?:ab|)', '^', '$');
     const suffix = fc.constantFrom('', '*', '+', '?', '{2}', '{1,2}', '{0,}');
     const part = fc.tuple(atom, suffix).map(([head, tail]) => {
@@ -49,7 +49,7 @@ describe('hasMatch', () => {
     });
     const expressions = fc.array(part, { maxLength: 4 }).map((parts) => parts.join(''));
     const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(expressions, texts, (expression, text) => {
         expect(hasMatch(expression, text)).toBe(new RegExp(expression).test(text));
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { scaledRuns } from '../../../../../test/support/run-length.ts';
 import { mokv } from '../../../../api/gen/messages.js';
@@ -72,7 +72,7 @@ const changes = fc
 it('decides the same after any changes as a node that starts from the result', async () => {
   const steps = fc.array(fc.tuple(fc.array(changes, { maxLength: 3 }), fc.boolean()));
   await fc.assert(
-    fc.asyncProperty(steps, async (batches) => {
+    fc.property(steps, async (batches) => {
       const node = createNode();
       const users = await usersOf(node);
       for (const [batch, isStale] of batches) {

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 import { KeyOrder } from './key-order.ts';
@@ -40,7 +40,7 @@ describe('write ordering', () => {
       maxLength: 30,
     });
     await fc.assert(
-      fc.asyncProperty(steps, async (all) => {
+      fc.property(steps, async (all) => {
         const answered = await answersTo(all);
         for (const key of ['a', 'b']) {
           const isOfKey = (position: number) => all[position] === key;

@@ -26,7 +26,7 @@ const keysOf = ({ entries }: RangeResult): string[] =>
 
 // Bounds that are undefined.
 const pages: string[][] = [];
-for (let after: string | undefined, more = true; more; ) {
+for (let after: string | undefined, more = true; more;) {
   const page = await kv.range({ prefix: 'app/', start: after }, { limit: 2 });
   pages.push(keysOf(page));
   after = `${keysOf(page).at(-1)}\0`;
