@@ -1,6 +1,6 @@
 module mokv.dev/bench/nats
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/nats-io/nats-server/v2
 

@@ -1,6 +1,6 @@
 module mokv.dev/interop/dapr
 
-go 1.26.3
+go 1.27.0
 
 require (
 	github.com/dapr/components-contrib v1.18.9

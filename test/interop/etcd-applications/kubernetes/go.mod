@@ -1,6 +1,6 @@
 module mokv.dev/interop/kubernetes-storage
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.11.1

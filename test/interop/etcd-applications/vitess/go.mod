@@ -1,6 +1,6 @@
 module mokv.dev/interop/vitess
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.11.1

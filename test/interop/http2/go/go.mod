@@ -1,6 +1,6 @@
 module mokv.dev/interop/http2
 
-go 1.22
+go 1.27.0
 
 require github.com/summerwind/h2spec v2.2.1+incompatible
 

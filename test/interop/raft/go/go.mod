@@ -1,6 +1,6 @@
 module mokv.dev/interop/raft
 
-go 1.22
+go 1.27.0
 
 require (
 	github.com/hashicorp/go-hclog v1.6.2

@@ -1,6 +1,6 @@
 module mokv.dev/interop/serf
 
-go 1.22
+go 1.27.0
 
 require github.com/hashicorp/serf v0.10.2
 
