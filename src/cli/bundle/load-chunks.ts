@@ -57,7 +57,7 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
   return (load('./start.cjs') as typeof import('../process-host.ts')).start();
 }
 
-/** Sets the process name for `ps` and `pgrep mokv`. Node's default is `MainThread` or `node`. */
+/** Sets the process name for `ps` and `pgrep mokv`. Node's default is `node-MainThread` or `node`. */
 function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', 'mokv');

@@ -38,6 +38,8 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     for (const [library] of libraries.matchAll(/\/\S+(?= \(0x)/g)) {
       cpSync(realpathSync(library), join(root, library));
     }
+    // The loader needs its cache to find libraries outside the default directories.
+    cpSync('/etc/ld.so.cache', join(root, 'etc/ld.so.cache'));
     for (const name of ['dev', 'proc', 'scratch']) mkdirSync(join(root, name));
     // An empty file stands in for the device.
     writeFileSync(join(root, 'dev/null'), '');
@@ -136,7 +138,7 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
   it('gives V8 one helper thread per additional core', async () => {
     const { pid } = await serve(installed, ['HOME=/threads'], (await serveFlags()).flags);
     const names = globSync(`/proc/${pid}/task/*/comm`).map((path) => readFileSync(path, 'utf8'));
-    const helpers = names.filter((name) => name === 'V8Worker\n');
+    const helpers = names.filter((name) => name === 'node-V8Worker\n');
     expect(helpers).toHaveLength(Math.max(1, availableParallelism() - 1));
   });
 
