@@ -8,7 +8,7 @@ runs:
         node-version: 26
     - uses: actions/setup-go@v6
       with:
-        go-version-file: test/interop/etcd/go/go.mod
+        go-version: "1.27"
         # The tests run as root, whose cache the action does not save.
         cache: false
     - uses: actions/setup-python@v6

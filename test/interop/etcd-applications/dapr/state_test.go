@@ -26,7 +26,8 @@ func run(t *testing.T, component string, newStore func(logger.Logger) state.Stor
 	}
 	// All the optional features that Dapr tests on etcd.
 	features := []string{"actorStateStore", "etag", "first-write", "keyslike", "transaction", "ttl"}
-	config, err := conformance.NewTestConfig(component, features, nil)
+	// The etcd component requires numeric ETags.
+	config, err := conformance.NewTestConfig(component, features, map[string]any{"badEtag": "9999999"})
 	require.NoError(t, err)
 	conformance.ConformanceTests(t, properties, newStore(logger.NewLogger(component)), config)
 }

@@ -49,7 +49,7 @@ func (c *comparison) isSameError(want, got error) bool {
 	return fmt.Sprint(want) == fmt.Sprint(got) || c.isEtcd36 && isReordered
 }
 
-// dropLostLeases removes the leases that etcd 3.7.4 omits from keys-only ranges (etcd-io/etcd#22209). Vitess needs
+// dropLostLeases removes the leases that etcd 3.7.5 omits from keys-only ranges (etcd-io/etcd#22209). Vitess needs
 // them, and 3.6 has them.
 func (c *comparison) dropLostLeases(request, got proto.Message) {
 	switch r := request.(type) {
