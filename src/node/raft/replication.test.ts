@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
 import type {
   AppendEntries,
@@ -197,5 +197,23 @@ describe('a hashicorp/raft node that comes back with the log of a deposed leader
     leader.raft.propose(commands, leader.now);
     leader.idle(5000);
     expect(peer.lastIndex).toBe(20_061);
+  });
+});
+
+describe('a leader whose snapshot is rejected', () => {
+  it.each([
+    ['in an earlier term', { term: 1 }],
+    ['by an invalid response', { term: 2 ** 40 }],
+  ])('%s sends it again without waiting for a timeout', (_, fields) => {
+    const peer = new HashicorpFollower(entriesOf(2, 1, 10), 8);
+    const install = vi.spyOn(peer, 'install').mockImplementationOnce((request) => ({
+      ...answerTo(request),
+      ...fields,
+      type: 'installSnapshotResponse',
+      success: false,
+    }));
+    new Leader(peer).idle(5000);
+    expect(install).toHaveBeenCalledTimes(2);
+    expect(peer.lastIndex).toBe(61);
   });
 });

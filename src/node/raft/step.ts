@@ -42,7 +42,7 @@ const limits = {
   termJumpMax: 1_000_000,
 } as const;
 
-/** Handles a message. Invalid messages are rejected without changing any state. */
+/** Handles a message. Invalid messages are rejected without changing the term, the vote or the log. */
 export function step(state: RaftState, message: RaftMessage): void {
   const reason = findMessageError(state, message);
   if (reason !== undefined) {
@@ -57,6 +57,9 @@ export function step(state: RaftState, message: RaftMessage): void {
     checkReplaced(state, message);
     handleMessage(state, message);
   }
+  // Even an ignored response ends the transfer. A peer can reject a snapshot without adopting this node's term, and
+  // would otherwise get nothing until the snapshot's long timeout.
+  if (message.type === 'installSnapshotResponse') forgetRequest(state, message);
 }
 
 function handleMessage(state: RaftState, message: RaftMessage): void {
@@ -145,7 +148,7 @@ function noteDirectory({ role }: RaftState, { from, directoryId, isBlank }: Raft
   peer.isBlank = isBlank === true;
 }
 
-/** Treats a request as lost because it reached no member of this cluster. Even the response's term is meaningless. */
+/** Treats the request as lost if it is still in flight. For a response that is ignored, including its term. */
 function forgetRequest(state: RaftState, { from, rpcId }: RaftResponse): void {
   const peer = state.role.type === 'leader' ? state.role.peers.get(from) : undefined;
   if (peer !== undefined) onRequestLost(state, peer, rpcId);
