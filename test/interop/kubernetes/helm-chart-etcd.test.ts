@@ -200,7 +200,10 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
   }
 
   async function etcdctl(words: string, endpoint = 'http://etcd:2379'): Promise<string> {
+    // Go's resolver links this library, which mokv's image does not have.
+    const resolver = '/lib/x86_64-linux-gnu/libresolv.so.2';
     const container = runInNetwork([
+      `--volume=${resolver}:${resolver}:ro`,
       ...[`--volume=${etcdctlPath}:/etcdctl:ro`, '--entrypoint=/etcdctl', Podman.image],
       ...[`--endpoints=${endpoint}`, '--dial-timeout=30s', '--command-timeout=30s'],
       ...words.split(' '),
