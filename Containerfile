@@ -31,7 +31,7 @@ COPY release/mokv_*_linux_amd64/share/doc/mokv/copyright \
 
 LABEL org.opencontainers.image.title="mokv" \
   org.opencontainers.image.description="A replicated key-value store" \
-  org.opencontainers.image.version="0.6.0" \
+  org.opencontainers.image.version="0.7.0" \
   org.opencontainers.image.licenses="MIT"
 
 # Limit the heap to 75% of the container's memory limit, leaving the rest for buffers and code.

@@ -68,12 +68,6 @@ const shortenedTests = [
 
 const fullLength = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 'true' } };
 
-const onOldestNode = {
-  ...realProcesses,
-  globalSetup: [realProcesses.globalSetup, 'test/compat/node-20/oldest-node.ts'],
-  setupFiles: 'test/compat/node-20/use-oldest-node.ts',
-};
-
 /** Single-module tests that need an external program, such as openssl or zsh. */
 const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
@@ -84,6 +78,7 @@ const firstFiles = [
   ...[
     'release',
     'debian',
+    'npm-install',
     'container-image',
     'helm-chart',
     'helm-chart-etcd',
@@ -91,7 +86,6 @@ const firstFiles = [
     'alerts',
   ].map((name) => `/${name}.test.ts`),
   '/test/interop/etcd-applications/suites.',
-  '/test/compat/node-20/',
   '/test/e2e/',
   '/test/compat/upgrade.',
   '/test/compat/rollback.',
@@ -149,10 +143,6 @@ export default defineConfig({
       // Additional projects run by `.ci/run --full`.
       project('memory', { ...realProcesses, ...sharedWorkers }, ['test/{leaks,memory}/*.test.ts']),
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
-      project('node-20', onOldestNode, [
-        'test/{compat/node-20,leaks}/*.test.ts',
-        'test/system/*/{certificate-reload,credential-expiry,invitations,restore,revocation-lists,terminal}.test.ts',
-      ]),
     ],
   },
 });

@@ -8,15 +8,15 @@ import { join, sep } from 'node:path';
 const { npm_config_global_prefix: prefix = '', npm_config_cache: cache = '' } = process.env;
 const checkout = realpathSync('.');
 const isNpmClone = existsSync(cache) && checkout.startsWith(realpathSync(cache) + sep);
-const node = join('node_modules', 'node', 'bin', 'node');
 
 if (isNpmClone) unlinkClone();
 // Build only once. During an install from git, npm runs this script twice in its temporary clone, and the `npm ci`
 // below runs it again.
 const isNeeded = !process.env.PREPARING_MOKV && !(isNpmClone && existsSync('dist/SHA256SUMS'));
 if (isNeeded) {
-  if (!existsSync(node)) run('npm', ['ci', '--include=dev', '--include=optional', '--no-audit']);
-  run(node, ['scripts/build.ts', '--types', ...process.argv.slice(2)]);
+  if (!existsSync('node_modules/rolldown'))
+    run('npm', ['ci', '--include=dev', '--include=optional', '--no-audit']);
+  run(process.execPath, ['scripts/build.ts', '--types', ...process.argv.slice(2)]);
 }
 
 /**
