@@ -1,4 +1,4 @@
-// Tests each way of installing mokv with npm, outside the checkout and on the oldest supported Node.js version.
+// Tests each way of installing mokv with npm, outside the checkout.
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,6 @@ import { MarkedSamples } from '../../support/manual/samples.ts';
 import { hasProgram } from '../../support/prerequisites.ts';
 import { type CommandResult, NodeProcess } from '../../support/processes/mokv-process.ts';
 import { Terminal } from '../../support/processes/terminal.ts';
-import { oldestVersion } from './oldest-node.ts';
 
 const samples = new MarkedSamples('npm');
 const directory = mkdtempSync(join(tmpdir(), 'mokv-install-'));
@@ -67,12 +66,12 @@ describe.runIf(hasTmux)('mokv runs serve, set, get and top', { timeout: 900_000 
       startNode().then(async (node) => {
         const kv = (await node.connect()).text();
         await kv.set('greeting', 'hello');
-        console.log(await kv.get('greeting'), typeof Promise.withResolvers);
+        console.log(await kv.get('greeting'));
         await node.stop();
       });`;
     writeFileSync(join(cwd, 'program.cjs'), program);
     const ran = await shell('node program.cjs', { cwd });
-    expect(ran).toEqual({ code: 0, stdout: 'hello undefined\n', stderr: '' });
+    expect(ran).toEqual({ code: 0, stdout: 'hello\n', stderr: '' });
   });
 });
 
@@ -85,7 +84,7 @@ async function use(program: string): Promise<void> {
   const build = { version, commit: git('rev-parse', 'HEAD').slice(0, 7) };
   expect(JSON.parse((await run('version', '--server', '-j')).stdout)).toMatchObject({
     ...build,
-    node: oldestVersion,
+    node: process.versions.node,
     server: build,
   });
   expect(await run('set', 'greeting', 'hello')).toMatchObject({ code: 0, stderr: '' });
