@@ -24,25 +24,6 @@ it.each([
   expect(found.find(({ what }) => what.includes('election timeouts'))?.evidence).toBe(evidence);
 });
 
-it('reports the TLS nodes on a Node.js version that leaks memory, as a notice', () => {
-  const tls = [{ use: 'server' }];
-  const runtimes = [
-    { nodeVersion: 'v24.21.0', certificates: tls },
-    { nodeVersion: 'v24.21.0', certificates: [] },
-    { nodeVersion: 'v24.24.0', certificates: tls },
-  ];
-  const servers = ids.map((id) => ({ id, addr: `${id}:1`, voter: true }));
-  const answers = runtimes.map((runtime, at) =>
-    mokv.v1.StatusResponse.create({ nodeId: `n${at + 1}`, servers, ...runtime }),
-  );
-  const [status = expect.unreachable()] = answers;
-  const nodes = new Map(answers.map((one) => [one.nodeId, one]));
-  const { findings } = assess({ status, nodes, pool: undefined, now: 0 });
-  expect(findings.filter(({ code }) => code === 'nodejs-leaks-memory')).toMatchObject([
-    { severity: 'notice', subjects: ['n1'], fix: expect.stringContaining('Node.js 24.24') },
-  ]);
-});
-
 it('notes differing audited prefixes, ignoring their order and nodes that do not report them', () => {
   const audited = [
     { reads: ['a', 'b'], writes: ['*'] },

@@ -1,5 +1,4 @@
 import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
-import { versionWithoutTlsLeak } from '../../../shared/net/peer-certificates.ts';
 import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
@@ -8,7 +7,6 @@ import { isVoter } from '../members.ts';
 
 export function* configurationFindings(facts: HealthContext): Findings {
   yield* versionFindings(facts);
-  yield* runtimeFindings(facts);
   yield* timeoutFindings(facts);
   yield* auditFindings(facts);
   const { voters, needed } = facts.quorum;
@@ -46,24 +44,6 @@ function* versionFindings({ members }: HealthContext): Findings {
     evidence: formatGroups(groups),
     fix: 'finish the upgrade one node at a time, with the leader last',
   };
-}
-
-function* runtimeFindings(facts: HealthContext): Findings {
-  const withTls = memberStatuses(facts).filter(([, { certificates }]) => certificates.length > 0);
-  for (const [nodeVersion, nodes] of Map.groupBy(withTls, ([, node]) => node.nodeVersion ?? '')) {
-    const fixed = versionWithoutTlsLeak(nodeVersion);
-    if (fixed === undefined) continue;
-    const subjects = nodes.map(([id]) => id);
-    yield {
-      code: 'nodejs-leaks-memory',
-      severity: 'notice',
-      subjects,
-      what: `Node.js ${nodeVersion} leaks memory on ${subjects.join(', ')}`,
-      brief: 'Node.js leaks memory',
-      evidence: 'this version keeps about 5 kB for each TLS connection that it has accepted',
-      fix: `install Node.js ${fixed} or later, and restart the nodes one at a time`,
-    };
-  }
 }
 
 /**
