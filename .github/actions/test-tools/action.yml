@@ -3,18 +3,18 @@ description: Installs Node.js, Go, Python and Java for .ci/run. The runner image
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with:
         node-version: 26
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with:
         go-version: "1.27"
         # The tests run as root, whose cache the action does not save.
         cache: false
-    - uses: actions/setup-python@v6
+    - uses: actions/setup-python@v7
       with:
         python-version-file: .python-version
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: 25
