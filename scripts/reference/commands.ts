@@ -8,14 +8,14 @@ import { code, inline, table } from './markdown.ts';
 export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   const sections = [...Map.groupBy(shownEntries, ({ group }) => group)].map(([group, entries]) => {
-    const rows = entries.flatMap((entry) => buildRows(entry, commands));
+    const rows = entries.map((entry) => buildRow(entry, commands));
     return `## ${group}\n\n${table(['Command', 'Description'], rows)}`;
   });
   const topicRows = Object.entries(topics).map(([name, text]) => [code(`mokv help ${name}`), text]);
   return `# Commands
 
-This page lists all \`mokv\` commands. Run \`mokv COMMAND --help\` for a command's flags, examples and
-[exit codes](exit-codes.md).
+This page lists all \`mokv\` commands with their subcommands. Run \`mokv COMMAND --help\` for descriptions, flags,
+examples and [exit codes](exit-codes.md).
 
 ${sections.join('\n\n')}
 
@@ -25,19 +25,19 @@ ${table(['Command', 'Description'], topicRows)}
 `;
 }
 
-/** Builds the table rows for a command and its subcommands. */
-function buildRows(entry: CommandEntry, commands: readonly Command[]): string[][] {
+function buildRow(entry: CommandEntry, commands: readonly Command[]): string[] {
   const command = commands.find((one) => one.name() === entry.name);
   if (command === undefined) throw new Error(`command ${entry.name} is not registered`);
+  const subcommands = commandPaths(command)
+    .filter(([, subcommand]) => subcommand.commands.length === 0)
+    .map(([path, subcommand]) => withAliases(path, subcommand.aliases()));
+  const summary = inline(entry.summary.replace(/\.$/, ''));
   return [
-    row(entry.name, entry.summary, entry.aliases ?? []),
-    ...commandPaths(command).map(([path, subcommand]) =>
-      row(`${entry.name} ${path}`, subcommand.summary(), subcommand.aliases()),
-    ),
+    withAliases(`mokv ${entry.name}`, entry.aliases ?? []),
+    subcommands.length === 0 ? summary : `${summary}: ${subcommands.join(', ')}`,
   ];
 }
 
-function row(path: string, summary: string, aliases: readonly string[]): string[] {
-  const aliasNote = aliases.length === 0 ? '' : ` (alias: ${aliases.map(code).join(', ')})`;
-  return [code(`mokv ${path}`) + aliasNote, inline(summary.replace(/\.$/, ''))];
+function withAliases(name: string, aliases: readonly string[]): string {
+  return aliases.length === 0 ? code(name) : `${code(name)} (${aliases.map(code).join(', ')})`;
 }

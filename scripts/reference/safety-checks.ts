@@ -153,20 +153,12 @@ Before it changes anything, mokv checks for calls that are probably accidents. O
 | data loss    | continues, and warns despite \`-q\` | refuses        |
 | mistake      | continues, and warns              | refuses        |
 
-Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. On \`mokv repl\` and \`mokv top\`,
-the flag applies to every command that you run there. A later release may add checks, which strict mode then enforces.
+Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. A later release may add
+checks, which strict mode then enforces.
 
-A check never adds a question to a command that you start from a shell, or to a REPL script, even at a terminal. A
-command that asks for confirmation anyway, such as \`apply --prune\`, shows the warning before its own question. Only
-\`edit\` and the writes that you type in the REPL or the dashboard ask whether to continue, unless you pass \`--yes\` or
-\`--no-input\`.
-
-If a command overwrites a value after a warning, a last hint gives the command that undoes the write, such as
-\`mokv revert site/motd --undo 48214\`. It repeats the connection flags and variables, and works as long as the
-[history](../using/history.md) has that revision. \`revert\` skips keys with a TTL or lease. After \`set\` or \`copy\`, the
-hint therefore restores such a key with \`get\` and \`set\`, along with its lease or the TTL that it had left. There is no
-hint after \`incr\`, \`delete\`, a failed \`import\` or a rename from one context to another, for \`shell-syntax\`, which is
-about the name of a key, or if you may not read the previous value.
+Only \`edit\` and the writes that you type in the REPL or the dashboard ask whether to continue, unless you pass \`--yes\`
+or \`--no-input\`. If a command overwrites a value after a warning, a hint usually gives the command that undoes the
+write, such as \`mokv revert site/motd --undo 48214\`.
 
 A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
 \`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and
