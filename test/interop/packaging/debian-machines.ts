@@ -17,7 +17,9 @@ export function canBootDebian(what: string): boolean {
 
 /** Installs a small Debian with systemd and without Node into a directory. */
 export async function installDebian(directory: string): Promise<void> {
-  await execute('mmdebstrap', [
+  await execute('unshare', [
+    // mmdebstrap mounts the host's /dev/shm and /sys in the directory, where a failed test's cleanup must not see them.
+    ...['--mount', '--propagation=private', 'mmdebstrap'],
     ...['--quiet', '--variant=apt', '--include=systemd,systemd-sysv,sudo,man-db,libatomic1'],
     // Without this hook, mmdebstrap installs all of Perl just to merge /bin into /usr/bin.
     '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
@@ -59,13 +61,14 @@ export class DebianMachine {
   /** A command prefix that runs its arguments as root inside the machine. */
   get prefix(): readonly string[] {
     const env = ['env', '-i', '-C', '/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin'];
-    return ['nsenter', '--all', '--target', this.#initPid, ...env];
+    // Process groups span PID namespaces, so without its own session, a `kill 0` inside would reach the test runner.
+    return ['setsid', '--wait', 'nsenter', '--all', '--target', this.#initPid, ...env];
   }
 
   async boot(): Promise<void> {
     await execute('podman', [
       ...['--runtime', 'runc', 'run', '--detach', '--name', this.#container, '--systemd=always'],
-      ...['--ulimit', 'nofile=4096:4096', '--ulimit', 'nproc=1024:1024'],
+      ...['--ulimit', 'nofile=4096:4096', '--ulimit', 'nproc=1024:1024', '--memory', '2g'],
       // Without these, systemd would run the service without its sandbox.
       ...['--cap-add', 'SYS_ADMIN', '--security-opt', 'seccomp=unconfined'],
       ...['--network', `ns:/proc/${this.network.holder.pid}/ns/net`, '--hostname', this.name],

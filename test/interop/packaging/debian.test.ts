@@ -341,7 +341,7 @@ describe.skipIf(!isPossible)('three Debian machines without Node', { timeout: 24
       'a sign of life',
       async () => (await property('WatchdogTimestampMonotonic')) !== started || undefined,
     );
-    await first().run('kill -STOP $(systemctl show -P MainPID mokv)');
+    await first().run('systemctl kill --kill-whom=main --signal=STOP mokv');
     await until('the restart', async () => (await property('NRestarts')) === '1' || undefined);
     await operate('mokv wait --nodes 3');
     expect((await first().run('journalctl -u mokv')).stdout).toContain('Watchdog timeout');
