@@ -67,6 +67,8 @@ backup:
 service:
   # Must be ClusterIP without TLS.
   type: ClusterIP
+  # For a LoadBalancer or NodePort. Local preserves client addresses, which an ipBlock in networkPolicy.clients needs.
+  externalTrafficPolicy: ""
   # etcd clients expect 2379. This changes only the Service, and restarts no pods.
   port: 8400
   annotations: {}
@@ -75,7 +77,8 @@ networkPolicy:
   # Required without TLS.
   enabled: true
   # Sources allowed to reach the client and metrics ports, in NetworkPolicy `from` format. An empty list allows all,
-  # so it is rejected for clients without TLS. The default for clients is all pods in the namespace.
+  # so it is rejected for clients without TLS. The default for clients admits all pods in the namespace, or all
+  # sources if service.type is LoadBalancer or NodePort.
   clients:
     - podSelector: {}
   metrics: []

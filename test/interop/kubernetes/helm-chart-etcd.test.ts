@@ -11,6 +11,7 @@ import { hasProgram } from '../../support/prerequisites.ts';
 import { ProgramProcess } from '../../support/processes/program-process.ts';
 import { SteadyWriter } from '../../support/processes/steady-writer.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from '../etcd/programs.ts';
+import { releasedChart } from './released-chart.ts';
 import { runsTestCluster, startTestCluster, type TestCluster } from './test-cluster.ts';
 
 const what = 'the tests of the Helm chart without TLS';
@@ -22,6 +23,7 @@ const isPossible =
 
 const chart = fileURLToPath(new URL('../../../deploy/helm/mokv', import.meta.url));
 const repository = 'registry.example.com/mokv';
+const nodesDomain = 'etcd-nodes.store.svc.cluster.local';
 const waitMs = 100_000;
 const refusal = 'tls.enabled: cannot be changed on an installed release';
 
@@ -73,7 +75,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
       expect(value).toBe('hello\n');
     }
     const health = await etcdctl('endpoint health --cluster');
-    expect(health.match(/http:\/\/[\d.]+:2379 is healthy/g)).toHaveLength(3);
+    expect(health.match(/http:\/\/etcd-\d\.etcd-nodes\S+ is healthy/g)).toHaveLength(3);
   });
 
   it('lets no node into the gossip pool without the key', async () => {
@@ -142,23 +144,36 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
-  it('takes over a release of the 0.5 chart, and changes its port without a restart', async () => {
+  it('upgrades a release of the 0.6.0 chart, after which etcdctl can use the member list over TLS', async () => {
     await uninstall();
-    const released = join(cluster.directory, 'released.tgz');
-    execFileSync('git', ['archive', `--output=${released}`, '7bb0012', 'mokv'], {
-      cwd: join(chart, '..'),
-    });
+    const released = releasedChart(cluster.directory);
     const image = `image.repository=${Podman.image},image.tag=latest`;
     await cluster.helm(`install etcd ${released} --set=${image},fullnameOverride=etcd --wait`);
-    const pods = () => cluster.kubelet.nodes().map(({ pod }) => pod.metadata.uid);
-    const before = pods();
     await expect(upgrade('--set=tls.enabled=false')).rejects.toThrow(refusal);
     await expect(applyStatefulSet(false)).rejects.toThrow('updates to statefulset spec');
     await upgrade('--wait');
+    await cluster.kubectl('rollout status statefulset/etcd');
+    const { data } = JSON.parse(await cluster.kubectl('get secret etcd-user-root -o=json'));
+    const files = { cacert: 'ca.crt', cert: 'tls.crt', key: 'tls.key' };
+    const flags = Object.entries(files).map(([flag, name]) => {
+      writeFileSync(join(credentials(), name), atob(data[name]));
+      return `--${flag}=/credentials/${name}`;
+    });
+    const health = await etcdctl(
+      `${flags.join(' ')} endpoint health --cluster`,
+      'https://etcd:8400',
+    );
+    expect(health.match(/https:\/\/etcd-\d\.etcd-nodes\S+ is healthy/g)).toHaveLength(3);
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it('changes its port without a restart', async () => {
+    const pods = () => cluster.kubelet.nodes().map(({ pod }) => pod.metadata.uid);
+    const before = pods();
     await upgrade('--wait --set=service.port=2379');
     expect(await cluster.helm('test etcd')).toMatch(/Phase: +Succeeded/);
     expect(await cluster.kubectl('get service/etcd -o=jsonpath={..port}')).toBe('2379');
-    expect(await cluster.kubectl('get sts/etcd -o=jsonpath={.metadata.generation}')).toBe('1');
+    expect(await cluster.kubectl('get sts/etcd -o=jsonpath={.metadata.generation}')).toBe('2');
     expect(pods()).toEqual(before);
   });
 
@@ -176,6 +191,13 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
   it('runs every code block on the docs page', () => {
     expect(samples.left).toEqual([]);
   });
+
+  /** The directory that etcdctl sees as /credentials. */
+  function credentials(): string {
+    const directory = join(cluster.directory, 'credentials');
+    mkdirSync(directory, { recursive: true });
+    return directory;
+  }
 
   function upgrade(flags: string): Promise<string> {
     return cluster.helm(`upgrade etcd ${chart} --reuse-values ${flags}`);
@@ -203,7 +225,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
     // Go's resolver links this library, which mokv's image does not have.
     const resolver = '/lib/x86_64-linux-gnu/libresolv.so.2';
     const container = runInNetwork([
-      `--volume=${resolver}:${resolver}:ro`,
+      ...[`--volume=${resolver}:${resolver}:ro`, `--volume=${credentials()}:/credentials:ro`],
       ...[`--volume=${etcdctlPath}:/etcdctl:ro`, '--entrypoint=/etcdctl', Podman.image],
       ...[`--endpoints=${endpoint}`, '--dial-timeout=30s', '--command-timeout=30s'],
       ...words.split(' '),
@@ -227,7 +249,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
     return post('kv/put', { key: btoa(key), value: btoa(key) });
   }
 
-  /** Waits until `count` pods are ready, and the member list has exactly their current addresses as voters. */
+  /** Waits until `count` pods are ready, and the member list has exactly their names as voters. */
   async function hasMembers(count: number): Promise<void> {
     const look = async () => {
       const nodes = cluster.kubelet.nodes();
@@ -236,7 +258,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
         (await post('cluster/member/list', {})) ?? '{}',
       );
       const listed = list.members?.map((one) => (one.isLearner ? '' : one.clientURLs.join()));
-      const urls = nodes.map(({ container }) => `http://${container?.address}:2379`);
+      const urls = nodes.map(({ pod }) => `http://${pod.metadata.name}.${nodesDomain}:2379`);
       return listed?.toSorted().join() === urls.toSorted().join() || undefined;
     };
     await until(`${count} members`, look, waitMs);

@@ -1,5 +1,5 @@
-// The values that let the chart stand in for an etcd chart, as `helm template` sees them.
-import { execFileSync, spawnSync } from 'node:child_process';
+// The chart's values, as `helm template` sees them.
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,21 +7,75 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { hasProgram } from '../../support/prerequisites.ts';
+import { releasedChart } from './released-chart.ts';
 
 const program = 'helm';
 const chart = fileURLToPath(new URL('../../../deploy/helm/mokv', import.meta.url));
 const image = { repository: 'mokv', tag: 'test' };
 const plain = { tls: { enabled: false } };
+const certManager = { issuedBy: 'cert-manager', issuerRef: { name: 'ca' } };
 
 describe.runIf(hasProgram(program, "the tests of the chart's values"))('the chart', () => {
-  it('renders the pods of 0.5 by default, so that only a new image restarts them', () => {
-    const released = join(temporaryDirectory(), 'mokv.tgz');
-    execFileSync('git', ['archive', `--output=${released}`, '7bb0012', 'mokv'], {
-      cwd: join(chart, '..'),
+  it('changes no immutable field of the 0.6.0 StatefulSet', () => {
+    const released = releasedChart(temporaryDirectory());
+    for (const values of [{}, plain]) {
+      const [now, before] = [chart, released].map((path) => ({
+        ...render(values, path).one('StatefulSet').spec,
+        template: undefined,
+      }));
+      expect(now).toEqual(before);
+    }
+  });
+
+  it.each([
+    [{}, 'kv-mokv-0.kv-mokv-nodes.default.svc.cluster.local'],
+    [{ certificates: certManager }, 'kv-mokv-0.kv-mokv-nodes.default.svc.cluster.local'],
+    [{ fullnameOverride: 'db', clusterDomain: 'corp' }, 'db-0.db-nodes.default.svc.corp'],
+  ])('advertises a name that the server certificate covers, given %j', (values, host) => {
+    const { one, objects } = render(values);
+    const { metadata, spec } = one('StatefulSet');
+    const { args } = spec.template.spec.containers[0];
+    expect(args).toContain('--advertise-addr=$(POD_IP)');
+    expect(
+      flagIn(args, 'advertise-client-addr')?.replace('$(POD_NAME)', `${metadata.name}-0`),
+    ).toBe(host);
+    const requested = objects.find((object) => object.spec?.commonName === 'mokv server');
+    const names =
+      requested?.spec.dnsNames ??
+      flagIn(one('Job').spec.template.spec.containers[0].args, 'host')?.split(',');
+    expect(names).toContain(host.replace(/^[^.]+/, '*'));
+  });
+
+  it('lets config replace the advertised name, which a flag would override', () => {
+    const { one } = render({ config: { 'advertise-client-addr': 'kv.example.com' } });
+    const { args } = one('StatefulSet').spec.template.spec.containers[0];
+    expect(flagIn(args, 'advertise-client-addr')).toBeUndefined();
+    expect(one('ConfigMap').data['mokv.yaml']).toContain('advertise-client-addr: kv.example.com');
+  });
+
+  describe.each(['LoadBalancer', 'NodePort'])('with a %s', (type) => {
+    it('opens the client port to all sources, and changes no other rule', () => {
+      const [own, clients, metrics] = render({}).one('NetworkPolicy').spec.ingress;
+      expect(clients.from).toEqual([{ podSelector: {} }]);
+      expect(render({ service: { type } }).one('NetworkPolicy').spec.ingress).toEqual([
+        own,
+        { ports: [{ port: 8400, protocol: 'TCP' }] },
+        metrics,
+      ]);
     });
-    expect(render({}).one('StatefulSet').spec).toEqual(
-      render({}, released).one('StatefulSet').spec,
-    );
+
+    it.each([
+      [{ ipBlock: { cidr: '192.0.2.0/24' } }, false],
+      [{ podSelector: { matchLabels: { app: 'shop' } } }, true],
+    ])('keeps the clients %j, and warns if they exclude outside traffic', (peer, warns) => {
+      const service = { type, externalTrafficPolicy: 'Local' };
+      const values = { service, networkPolicy: { clients: [peer] } };
+      const { one } = render(values);
+      expect(one('NetworkPolicy').spec.ingress[1].from).toEqual([peer]);
+      expect(one('Service').spec).toMatchObject(service);
+      const { stdout } = template(values, chart, ['install', '--dry-run=client']);
+      expect(stdout.includes('networkPolicy.clients admits only pods')).toBe(warns);
+    });
   });
 
   it.each([{}, plain])(
@@ -77,11 +131,10 @@ describe.runIf(hasProgram(program, "the tests of the chart's values"))('the char
 
   it('routes no client to another store of the release that shares its CA', () => {
     const aliases = ['etcd', 'events', 'mokv'];
-    const certificates = { issuedBy: 'cert-manager', issuerRef: { name: 'shared' } };
     const routesWith = (isEnabled: (alias: string) => boolean) => {
       const values = aliases.map((alias) => [
         alias,
-        { image, certificates, enabled: isEnabled(alias), fullnameOverride: alias },
+        { image, certificates: certManager, enabled: isEnabled(alias), fullnameOverride: alias },
       ]);
       const { objects } = render(Object.fromEntries(values), parentChart(aliases));
       const stores = objects.filter(({ kind }) => kind === 'StatefulSet');
@@ -129,10 +182,7 @@ describe.runIf(hasProgram(program, "the tests of the chart's values"))('the char
     ['config.tls-min-version', { config: { 'tls-min-version': '1.3' } }],
     ['certificates.users', { certificates: { users: ['shop'] } }],
     ['certificates.hosts', { certificates: { hosts: ['kv.example.com'] } }],
-    [
-      'certificates.issuedBy',
-      { certificates: { issuedBy: 'cert-manager', issuerRef: { name: 'ca' } } },
-    ],
+    ['certificates.issuedBy', { certificates: certManager }],
     ['policy', { policy: 'p, root, *, consume\np, shop, shop/*, consume\n' }],
   ])('rejects %s only without TLS: %j', (key, values) => {
     expect(template(values).stderr).toBe('');
@@ -150,9 +200,13 @@ describe.runIf(hasProgram(program, "the tests of the chart's values"))('the char
   });
 });
 
-function template(values: object, path = chart) {
+function flagIn(args: readonly string[], name: string): string | undefined {
+  return args.find((arg) => arg.startsWith(`--${name}=`))?.split('=')[1];
+}
+
+function template(values: object, path = chart, command = ['template']) {
   const input = stringify({ image, ...values });
-  return spawnSync(program, ['template', 'kv', path, '--values=-'], { encoding: 'utf8', input });
+  return spawnSync(program, [...command, 'kv', path, '--values=-'], { encoding: 'utf8', input });
 }
 
 function render(values: object, path = chart) {

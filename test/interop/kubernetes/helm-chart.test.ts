@@ -36,6 +36,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
     'antiAffinity=required',
     'monitoring.podMonitor=true',
     'monitoring.rules=true',
+    'service.type=LoadBalancer',
     'backup.enabled=true',
     'backup.volume.nfs.server=nas',
   ];
@@ -75,7 +76,7 @@ describe.skipIf(!hasHelm)('the chart', () => {
   );
 
   // --reuse-values replaces the defaults of the new chart with those of the installed one.
-  it.for(['1af3074', 'c18bc58', '20fae4b', '7bb0012'])(
+  it.for(['1af3074', 'c18bc58', '20fae4b', '7bb0012', '81bf489'])(
     'renders the same with the defaults of %s',
     (commit, { onTestFinished }) => {
       const copy = mkdtempSync(join(tmpdir(), 'mokv-chart-'));
@@ -174,6 +175,15 @@ describe.skipIf(!isPossible)('a release of the chart', () => {
     await startWriter();
     await hasVoters(3);
     expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it("lists members at names that the pods' certificate covers", async () => {
+    const certificate = new X509Certificate((await secret('server'))['tls.crt'] ?? '');
+    const { servers } = await client.cluster.leaderStatus({});
+    const hosts = servers.map(({ clientAddr }) => clientAddr?.replace(/:8400$/, '') ?? '');
+    expect(hosts.map((host) => certificate.checkHost(host))).toEqual(
+      Array(3).fill('*.mokv-nodes.store.svc.cluster.local'),
+    );
   });
 
   it('adds a user that can write only its own keys', async () => {

@@ -283,7 +283,8 @@ export class Kubelet {
       const fullName = `${name}.${namespace}.svc.cluster.local`;
       if (spec.clusterIP !== 'None') return `${this.#options.podman.gateway} ${fullName} ${name}\n`;
       return this.#podsOf(name).map(
-        ({ pod, address }) => `${address} ${fullName} ${pod.metadata.name}.${name}\n`,
+        ({ pod: { metadata }, address }) =>
+          `${address} ${fullName}\n${address} ${metadata.name}.${fullName} ${metadata.name}.${name}\n`,
       );
     });
     const hosts = `${this.#options.podman.gateway} ${anyServerName}\n${lines.join('')}`;

@@ -75,13 +75,32 @@ labels:
   {{- include "mokv.labels" $root | nindent 2 }}
 {{- end }}
 
+{{/* The full name of the headless Service. Each pod has a name below it. */}}
+{{- define "mokv.nodesDomain" -}}
+{{ include "mokv.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* "true" if the Service has an address outside the cluster, or empty. */}}
+{{- define "mokv.isExternal" -}}
+{{- if ne (.Values.service.type | default "ClusterIP") "ClusterIP" }}true{{ end -}}
+{{- end }}
+
+{{/*
+The sources that may reach the client port, as JSON, or empty for all. An external Service replaces the default, which
+would block it. That is decided here, because --reuse-values keeps the default of the installed chart.
+*/}}
+{{- define "mokv.clientSources" -}}
+{{- with .Values.networkPolicy.clients -}}
+  {{- if not (and (include "mokv.isExternal" $) (eq (toJson .) `[{"podSelector":{}}]`)) }}{{ toJson . }}{{ end -}}
+{{- end -}}
+{{- end }}
+
 {{/* Comma-separated host names that clients use to reach the servers. */}}
 {{- define "mokv.hosts" -}}
 {{- $name := include "mokv.name" . -}}
 {{- $service := printf "%s.%s.svc" $name .Release.Namespace -}}
 {{- $pods := printf "*.%s-nodes.%s.svc" $name .Release.Namespace -}}
-{{- $domain := .Values.clusterDomain -}}
-{{- $own := list $name (printf "%s.%s" $name .Release.Namespace) $service (printf "%s.%s" $service $domain) $pods (printf "%s.%s" $pods $domain) -}}
+{{- $own := list $name (printf "%s.%s" $name .Release.Namespace) $service (printf "%s.%s" $service .Values.clusterDomain) $pods (print "*." (include "mokv.nodesDomain" .)) -}}
 {{- concat $own .Values.certificates.hosts | join "," -}}
 {{- end }}
 
@@ -112,7 +131,7 @@ labels:
 {{- end -}}
 {{- $fixed := dict
   "statefulset" $name
-  "start-join-addrs" (list (printf "%s-nodes.%s.svc.%s:8401" $name .Release.Namespace .Values.clusterDomain))
+  "start-join-addrs" (list (print (include "mokv.nodesDomain" .) ":8401"))
   "data-dir" "/var/lib/mokv/data"
   "cert-dir" "/etc/mokv/secrets"
 -}}

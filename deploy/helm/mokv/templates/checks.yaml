@@ -35,7 +35,7 @@
     {{- fail (printf "networkPolicy.clients: admits everyone, but %s; select only the clients' pods, namespaces or addresses" $risk) -}}
   {{- end -}}
   {{- /* Kubernetes may give outside traffic the address of the pod's machine, which every NetworkPolicy admits. */ -}}
-  {{- if ne (.Values.service.type | default "ClusterIP") "ClusterIP" -}}
+  {{- if include "mokv.isExternal" . -}}
     {{- fail (printf "service.type: a %s can bypass the NetworkPolicy, and %s; use ClusterIP, or set tls.enabled=true" .Values.service.type $risk) -}}
   {{- end -}}
   {{- if get .Values.config "insecure-gossip" -}}

@@ -20,8 +20,8 @@ spec:
         - {port: 8401, protocol: TCP}
         - {port: 8401, protocol: UDP}
     - ports: [{port: {{ $port }}, protocol: TCP}]
-      {{- with .Values.networkPolicy.clients }}
-      from: {{ toJson . }}
+      {{- with include "mokv.clientSources" . }}
+      from: {{ . }}
       {{- end }}
     - ports: [{port: 4000, protocol: TCP}]
       {{- with .Values.networkPolicy.metrics }}

@@ -51,6 +51,10 @@ spec:
             - --config-file=/etc/mokv/config/mokv.yaml
             - --node-name=$(POD_NAME)
             - --advertise-addr=$(POD_IP)
+            {{- if not (dig "advertise-client-addr" "" (.Values.config | default dict)) }}
+            # etcd clients verify the addresses in the member list, and the certificate covers names but no pod IPs.
+            - --advertise-client-addr=$(POD_NAME).{{ include "mokv.nodesDomain" . }}
+            {{- end }}
             {{- if $tls }}
             - --peer-tls-cert-file=/etc/mokv/secrets/$(POD_NAME).pem
             - --peer-tls-key-file=/etc/mokv/secrets/$(POD_NAME)-key.pem
