@@ -16,7 +16,8 @@ export interface WatchState {
 }
 
 const run = promisify(execFile);
-const eventSources = ['eventsource-3@npm:eventsource@3.0.7', 'eventsource-4@npm:eventsource@4.1.1'];
+/** Version 4 stays, because it ignores an event ID without data, and the keep-alive message allows for that. */
+const eventSources = ['eventsource-4@npm:eventsource@4.1.1', 'eventsource-5@npm:eventsource@5.1.9'];
 
 /** An HTTP library in its own process. An EventSource can only watch. */
 export class ClientProcess extends ControlledProcess<{
@@ -45,7 +46,7 @@ export class ClientProcess extends ControlledProcess<{
   }
 }
 
-/** Returns the directory that has the packages eventsource-3 and eventsource-4. */
+/** Returns the directory that has the packages eventsource-4 and eventsource-5. */
 export async function installEventSources(what: string): Promise<string | undefined> {
   const directory = await cachedInstall(what, `${eventSources}`, (prefix) =>
     run('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', ...eventSources]),

@@ -90,9 +90,9 @@ describe.runIf(hasPrograms)('HTTP clients', () => {
       ]);
     watchers.push(
       ...writers,
-      eventSource('eventsource-3', url),
       eventSource('eventsource-4', url),
-      eventSource('eventsource-4', proxy.url),
+      eventSource('eventsource-5', url),
+      eventSource('eventsource-5', proxy.url),
     );
   });
 

@@ -1,5 +1,6 @@
 // Watches through npm's eventsource: event-source.ts PACKAGE_DIRECTORY URL. See client-process.ts for the commands.
 import { createRequire } from 'node:module';
+import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { WatchState } from './client-process.ts';
 
@@ -12,7 +13,7 @@ type Fetch = (url: URL, init: { headers: Record<string, string> }) => Promise<Re
 
 const [directory = '', url] = process.argv.slice(2);
 const library: { EventSource: new (url: string, options: { fetch: Fetch }) => EventSource } =
-  createRequire(import.meta.url)(directory);
+  createRequire(directory)(basename(directory));
 const state: WatchState = { changes: [], keepAlives: 0, retries: 0 };
 
 /** Omits `after`, so resuming depends entirely on the library's Last-Event-ID. */
