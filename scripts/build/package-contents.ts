@@ -36,7 +36,7 @@ export function collectLicenses(chunks: readonly OutputChunk[]): string[] {
 }
 
 export function joinLicenses(texts: readonly string[]): string {
-  return texts.join(`\n${'-'.repeat(80)}\n\n`);
+  return [...new Set(texts)].join(`\n${'-'.repeat(80)}\n\n`);
 }
 
 /** Matches the directory of the innermost npm package in a file path. */
@@ -78,6 +78,9 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
   const delivered = Object.entries(packages).filter(
     ([directory, { dev }]) => directory !== '' && (directories.has(directory) || dev !== true),
   );
+  const components = delivered.map(([directory, locked]) =>
+    toSbomComponent(directory.replace(/^.*node_modules\//, ''), locked),
+  );
   const { version, license } = manifest();
   const bill = {
     bomFormat: 'CycloneDX',
@@ -86,9 +89,8 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
     metadata: {
       component: { ...toSbomComponent('mokv', { version, license }), type: 'application' },
     },
-    components: delivered.map(([directory, locked]) =>
-      toSbomComponent(directory.replace(/^.*node_modules\//, ''), locked),
-    ),
+    // npm may install one version in several directories, but CycloneDX requires distinct components.
+    components: [...new Map(components.map((one) => [one.purl, one])).values()],
   };
   writeFileSync('dist/sbom.cdx.json', `${JSON.stringify(bill, undefined, 2)}\n`);
 }
