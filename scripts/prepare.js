@@ -1,21 +1,26 @@
-// Builds the package after `npm ci` in a checkout, or during an install from git. This script is plain JavaScript
-// because it may run on the system's Node version: the pinned Node version is a dev dependency, which npm skips in a
-// global install.
+// Builds the package after `npm ci` in a checkout, for `npm pack`, and during an install from git. Plain JavaScript in
+// old syntax, so that an older Node.js reaches the version check.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
+import { checkNode, exitWith, oldestNode } from './build/node-check.js';
 
 const { npm_config_global_prefix: prefix = '', npm_config_cache: cache = '' } = process.env;
 const checkout = realpathSync('.');
 const isNpmClone = existsSync(cache) && checkout.startsWith(realpathSync(cache) + sep);
 
 if (isNpmClone) unlinkClone();
-// Build only once. During an install from git, npm runs this script twice in its temporary clone, and the `npm ci`
-// below runs it again.
-const isNeeded = !process.env.PREPARING_MOKV && !(isNpmClone && existsSync('dist/SHA256SUMS'));
-if (isNeeded) {
+checkNode(oldestNode, exitWith);
+// npm runs this script twice in its clone of a git URL.
+if (!(isNpmClone && existsSync('dist/SHA256SUMS'))) {
+  // A global install from git installs no dependencies in the clone. These flags override the ones that it passes on.
   if (!existsSync('node_modules/rolldown'))
-    run('npm', ['ci', '--include=dev', '--include=optional', '--no-audit']);
+    run(
+      'npm',
+      'ci --global=false --location=project --dry-run=false --include=dev --include=optional --ignore-scripts --no-audit'.split(
+        ' ',
+      ),
+    );
   run(process.execPath, ['scripts/build.ts', '--types', ...process.argv.slice(2)]);
 }
 
@@ -32,11 +37,9 @@ function unlinkClone() {
 }
 
 function run(command, args) {
-  // These npm settings apply to installing mokv itself and must not affect installing its build tools.
-  const isOuter = /^npm_config_(global|location|allow_scripts|dry_run)$/i;
-  const inherited = Object.entries(process.env).filter(([name]) => !isOuter.test(name));
-  const env = { ...Object.fromEntries(inherited), PREPARING_MOKV: 'true' };
+  // npm rejects --allow-scripts in a project.
+  const env = { ...process.env, npm_config_allow_scripts: undefined };
   const { status, error } = spawnSync(command, args, { stdio: ['ignore', 2, 2], env });
-  if (error !== undefined) process.stderr.write(`failed to build mokv: ${error.message}\n`);
-  if (status !== 0) process.exit(status ?? 1);
+  if (error !== undefined) exitWith(`failed to build mokv: ${error.message}`);
+  if (status !== 0) process.exit(status || 1);
 }

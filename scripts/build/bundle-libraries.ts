@@ -1,5 +1,5 @@
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown';
-import { transform } from './transform.ts';
+import { libraryIntro, libraryTransform } from './transform.ts';
 import { usedMessages } from './used-messages.ts';
 import { withoutUnused } from './without-unused.ts';
 
@@ -37,13 +37,14 @@ async function bundleLibrary(
     platform: 'node',
     // mokv/grpc-js must register its resolver with the application's own copy of grpc-js.
     external: ['@grpc/grpc-js'],
-    transform,
+    transform: libraryTransform,
     plugins: [withoutUnused, usedMessages(source), externalizeContextParser(extension)],
   });
   const { output } = await bundle.write({
     file: `dist/${name}.${extension}`,
     format: extension === 'js' ? 'es' : 'cjs',
     exports: 'named',
+    intro: libraryIntro,
     comments: false,
     codeSplitting: false,
     // Compile import() to require(), because Jest does not support import() in CommonJS.

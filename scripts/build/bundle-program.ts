@@ -10,7 +10,7 @@ import {
   rolldown,
 } from 'rolldown';
 import { inkWithoutAwait } from './ink-without-await.ts';
-import { transform } from './transform.ts';
+import { libraryIntro, libraryTransform, programIntro, transform } from './transform.ts';
 import { withoutPrivateNames } from './without-private-names.ts';
 import { withoutUnused } from './without-unused.ts';
 
@@ -72,6 +72,7 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
   const bundle = await rolldown({
     ...input,
     input: { node: 'src/node/embed.ts' },
+    transform: libraryTransform,
     plugins,
     // Code shared with the CLI uses dynamic imports for lazy loading. Suppress the warning that some of those imports
     // have no effect in the embedded node's bundle.
@@ -80,6 +81,8 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
   return bundle.write({
     dir: 'dist',
     format: 'es',
+    // Each chunk has the check, because imports run before their importer.
+    intro: libraryIntro,
     // Keep line breaks when minifying. Node prints the entire source line of an uncaught error, so a single-line bundle
     // would flood the host application's output.
     minify: { mangle: { keepNames: true }, codegen: { removeWhitespace: false } },
@@ -90,7 +93,12 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
 
 async function bundleEntry(): Promise<RolldownOutput> {
   const bundle = await createEntryBundle('src/cli/bundle/package.ts');
-  const built = await bundle.write({ file: 'dist/mokv.js', comments: false, codeSplitting: false });
+  const built = await bundle.write({
+    file: 'dist/mokv.js',
+    intro: programIntro,
+    comments: false,
+    codeSplitting: false,
+  });
   chmodSync('dist/mokv.js', 0o755);
   return built;
 }
@@ -100,8 +108,8 @@ export function createEntryBundle(start: string): Promise<RolldownBuild> {
   return rolldown({
     input: 'src/cli/main.ts',
     platform: 'node',
-    // Old Node versions must be able to parse this file to reach the version check.
-    transform: { target: 'node14' },
+    // Older versions of Node.js must be able to parse this file to reach the version check.
+    transform: { target: 'es2019' },
     plugins: [
       {
         name: 'start',
