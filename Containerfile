@@ -4,9 +4,10 @@
 
 # This stage only provides the C and C++ libraries; no commands run in it. Debian's own image lacks libatomic.
 ARG LIBRARIES=docker.io/library/node:26-bookworm-slim
-FROM ${LIBRARIES} AS libraries
+# The paths and the executable are for x86-64, whichever machine builds the image.
+FROM --platform=linux/amd64 ${LIBRARIES} AS libraries
 
-FROM scratch
+FROM --platform=linux/amd64 scratch
 COPY --from=libraries /lib64/ld-linux-x86-64.so.2 /lib64/
 COPY --from=libraries \
   /lib/x86_64-linux-gnu/libc.so.6 \
@@ -34,12 +35,10 @@ LABEL org.opencontainers.image.title="mokv" \
   org.opencontainers.image.version="0.7.0" \
   org.opencontainers.image.licenses="MIT"
 
-# Limit the heap to 75% of the container's memory limit, leaving the rest for buffers and code.
 ENV HOME=/var/lib/mokv \
   TMPDIR=/var/lib/mokv \
   MOKV_BIND_ADDR=0.0.0.0:8401 \
-  MOKV_METRICS_ADDR=0.0.0.0 \
-  NODE_OPTIONS=--max-old-space-size-percentage=75
+  MOKV_METRICS_ADDR=0.0.0.0
 USER 65532:65532
 VOLUME /var/lib/mokv
 EXPOSE 8400/tcp 8401/tcp 8401/udp 4000/tcp

@@ -11,8 +11,9 @@ import { writeChecksums } from './build/package-contents.ts';
 import { writeArchive } from './package/archive.ts';
 import { checkArchiveServes } from './package/check-archive.ts';
 import { writeDebianPackage } from './package/debian-package.ts';
-import { type Architecture, architectures } from './package/executable.ts';
+import { type Architecture, architectures, ownArchitecture } from './package/executable.ts';
 import { writeInstallTree } from './package/install-tree.ts';
+import { shippedNode } from './package/shipped-node.ts';
 
 const usage = `Writes an install tree for /usr/local, its .tar.gz, a .deb and their checksums to release/.
 
@@ -30,9 +31,6 @@ const { values, positionals } = orUsageError(() =>
   }),
 );
 const known = Object.keys(architectures) as Architecture[];
-const native = known.find(
-  (name) => architectures[name].node === `node-${process.platform}-${process.arch}`,
-);
 
 if (values.help) process.stdout.write(usage);
 else {
@@ -48,9 +46,13 @@ function checkArguments(): void {
     refuse(
       `the tag "${values.tag}" does not match package.json: use v${version}, or change the version`,
     );
+  if (ownArchitecture === undefined && process.versions.node !== shippedNode.version)
+    refuse(
+      `packaging on this platform needs Node.js ${shippedNode.version}, the version that the packages ship`,
+    );
   if (!values.all) return;
   if (positionals.length > 0) refuse(`--all builds every architecture: remove "${positionals[0]}"`);
-  if (native === undefined || spawnSync('dpkg-deb', ['--version']).error !== undefined)
+  if (ownArchitecture === undefined || spawnSync('dpkg-deb', ['--version']).error !== undefined)
     refuse('--all needs dpkg-deb, on Linux for amd64 or arm64: run it on Debian or Ubuntu');
 }
 
@@ -68,8 +70,8 @@ async function writeRelease(): Promise<void> {
   const files: string[] = [];
   for (const architecture of known.filter((name) => values.all || named.includes(name)))
     files.push(...(await inScratch((scratch) => packExecutable(architecture, scratch))));
-  if (values.all && native !== undefined) {
-    const tree = treeOf(native);
+  if (values.all && ownArchitecture !== undefined) {
+    const tree = treeOf(ownArchitecture);
     // The components are the same for every architecture.
     const sbom = `mokv_${version}_sbom.cdx.json`;
     cpSync(`release/${tree}/share/doc/mokv/sbom.cdx.json`, `release/${sbom}`);

@@ -1,6 +1,6 @@
 // Archives whose bytes depend only on the commit, not on the clock, the umask, the user or the file system.
 // https://reproducible-builds.org/docs/archives/
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -18,6 +18,11 @@ export function normalizeFiles(directory: string): string[] {
     utimesSync(path, sourceDateEpoch, sourceDateEpoch);
   }
   return names;
+}
+
+/** Uses the gzip program, because the output of node:zlib depends on the Node.js that runs this script. */
+export function gzip(input: string): Buffer {
+  return execFileSync('gzip', ['-9', '--no-name'], { input });
 }
 
 /** Normalizes `directory` and writes it to a .tar.gz, in which it is the only top-level entry. */

@@ -3,9 +3,8 @@ import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { gzipSync } from 'node:zlib';
 import { version } from '../../src/shared/version.ts';
-import { normalizeFiles, sourceDateEpoch } from './archive.ts';
+import { gzip, normalizeFiles, sourceDateEpoch } from './archive.ts';
 import type { Architecture } from './executable.ts';
 
 /** Builds a .deb in release/ from the install tree. Returns its file name, or an empty list if dpkg is missing. */
@@ -28,7 +27,7 @@ export async function writeDebianPackage(
   const unit = at('usr/lib/systemd/system/mokv.service');
   writeFileSync(unit, readFileSync(unit, 'utf8').replaceAll('=mokv serve', '=/usr/bin/mokv serve'));
   const control = readFileSync('deploy/debian/control', 'utf8');
-  writeFileSync(at('usr/share/doc/mokv/changelog.gz'), gzipSync(changelog(control), { level: 9 }));
+  writeFileSync(at('usr/share/doc/mokv/changelog.gz'), gzip(changelog(control)));
   cpSync('deploy/debian/lintian-overrides', at('usr/share/lintian/overrides/mokv'));
   const files = filesIn(at('usr')).map((path) => ({ path, content: readFileSync(path) }));
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/commands/shared/nodes/node-flags.ts';
@@ -7,6 +7,7 @@ import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
 import { createEntryBundle } from '../build/bundle-program.ts';
 import { collectLicenses, joinLicenses } from '../build/package-contents.ts';
 import { billOfMaterials, licenseSection, nativeComponents } from './native-components.ts';
+import { fetchNode } from './shipped-node.ts';
 
 /** Prebuilt binaries for each CPU architecture, keyed by the name used in Debian and container images. */
 export const architectures = {
@@ -15,6 +16,11 @@ export const architectures = {
 } as const;
 
 export type Architecture = keyof typeof architectures;
+
+/** Undefined on a machine that cannot run the packages, such as a Mac. */
+export const ownArchitecture = (Object.keys(architectures) as Architecture[]).find(
+  (name) => architectures[name].node === `node-${process.platform}-${process.arch}`,
+);
 
 export function addonPath(architecture: Architecture): string {
   return `node_modules/classic-level/prebuilds/${architectures[architecture].addon}`;
@@ -41,25 +47,36 @@ export async function writeExecutable(
     ...assetsIn(scratch, ['classic-level.cjs', 'proto.json']),
     'classic-level.node': resolve(addonPath(architecture)),
   };
-  const node = fetchNode(architecture, scratch);
+  const node = fetchNode(architectures[architecture].node, scratch);
+  // An executable works only if the same version of Node.js builds it.
+  const builder = architecture === ownArchitecture ? join(node, 'bin/node') : fetchBuilder(scratch);
   const config = {
     main: 'main.cjs',
     executable: join(node, 'bin/node'),
     output: resolve(path),
     disableExperimentalSEAWarning: true,
-    execArgv: nodeFlags,
+    // The heap size cannot be set from outside, so it follows the memory limit. The rest is for buffers and code.
+    execArgv: [...nodeFlags, '--max-old-space-size-percentage=75'],
+    // NODE_OPTIONS is for the program of `mokv run`. 'cli' would take `--node-options=` out of that program's arguments.
+    execArgvExtension: 'none',
     assets,
   };
   writeFileSync(inScratch('sea.json'), JSON.stringify(config));
-  execFileSync(process.execPath, ['--build-sea', 'sea.json'], { stdio: 'pipe', cwd: scratch });
+  execFileSync(builder, ['--build-sea', 'sea.json'], { stdio: 'pipe', cwd: scratch });
   chmodSync(path, 0o755);
-  const native = nativeComponents(node);
+  const native = nativeComponents(node, builder);
   const licenses = joinLicenses([
     ...native.map(licenseSection),
     ...collectLicenses([levelDb]),
     readFileSync('dist/THIRD-PARTY-LICENSES.txt', 'utf8'),
   ]);
   return { licenses, sbom: billOfMaterials(native) };
+}
+
+/** Where no pinned build runs, scripts/package.ts has checked that the running Node.js has the pinned version. */
+function fetchBuilder(scratch: string): string {
+  if (ownArchitecture === undefined) return process.execPath;
+  return join(fetchNode(architectures[ownArchitecture].node, scratch), 'bin/node');
 }
 
 function assetsIn(directory: string, patterns: string[]): Record<string, string> {
@@ -80,21 +97,3 @@ const embeddedAddonPlugin: Plugin = {
       ? 'module.exports = globalThis.loadLevelDbAddon();'
       : undefined,
 };
-
-/**
- * Returns the directory of the official Node build for an architecture, downloading it unless `npm ci` installed it.
- * The version must match the running Node, because a SEA blob works only with the version that created it.
- */
-function fetchNode(architecture: Architecture, scratch: string): string {
-  const name = architectures[architecture].node;
-  const installed = resolve('node_modules/node/node_modules', name);
-  // Check that the Node package still exists, because an `npm install` after `npm ci` may have removed it.
-  if (existsSync(installed) && process.execPath === resolve('node_modules/node/bin/node'))
-    return installed;
-  const directory = join(scratch, name);
-  mkdirSync(directory);
-  const pack = ['pack', '--silent', `${name}@${process.versions.node}`];
-  const archive = execFileSync('npm', pack, { cwd: directory, encoding: 'utf8' }).trim();
-  execFileSync('tar', ['-xzf', archive, '--strip-components=1'], { cwd: directory });
-  return directory;
-}

@@ -1,8 +1,8 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { completionScripts } from '../../src/cli/commands/completion/completion-scripts.ts';
 import { manPages } from '../build/man-pages.ts';
+import { gzip } from './archive.ts';
 import { type Architecture, addonPath, writeExecutable } from './executable.ts';
 
 /** Maps each destination in the install tree to its source file in the repository. */
@@ -36,8 +36,7 @@ export async function writeInstallTree(
   for (const page of globSync(['*.md', 'docs/**/*.md'])) {
     write(`share/doc/mokv/${page}`, readFileSync(page));
   }
-  for (const [name, page] of await manPages())
-    write(`share/man/man1/${name}.1.gz`, gzipSync(page, { level: 9 }));
+  for (const [name, page] of await manPages()) write(`share/man/man1/${name}.1.gz`, gzip(page));
   write('share/bash-completion/completions/mokv', completionScripts.bash);
   write('share/zsh/site-functions/_mokv', completionScripts.zsh);
   write('share/fish/vendor_completions.d/mokv.fish', completionScripts.fish);

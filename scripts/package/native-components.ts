@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -14,10 +15,16 @@ export interface NativeComponent {
 }
 
 /**
- * Lists the native components of the executable. `node` is the directory of the packaged Node.js, whose version matches
- * the one running this script.
+ * Lists the native components of the executable. `node` is the directory of the shipped Node.js, and `builder` is the
+ * same version for this machine.
  */
-export function nativeComponents(node: string): NativeComponent[] {
+export function nativeComponents(node: string, builder: string): NativeComponent[] {
+  const versions: NodeJS.ProcessVersions = JSON.parse(
+    execFileSync(builder, ['--print', 'JSON.stringify(process.versions)'], {
+      encoding: 'utf8',
+      env: {},
+    }),
+  );
   const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
   const deps = 'node_modules/classic-level/deps';
   const [levelDb] = globSync(`${deps}/leveldb/leveldb-*`);
@@ -25,14 +32,14 @@ export function nativeComponents(node: string): NativeComponent[] {
   return [
     {
       name: 'Node.js',
-      version: process.versions.node,
+      version: versions.node,
       license: 'MIT',
       product: 'nodejs:node.js',
       licenseText: read(node, 'LICENSE'),
     },
     {
       name: 'OpenSSL',
-      version: process.versions.openssl,
+      version: versions.openssl,
       license: 'Apache-2.0',
       product: 'openssl:openssl',
       licenseText:

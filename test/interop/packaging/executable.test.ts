@@ -14,6 +14,7 @@ import {
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { shippedNode } from '../../../scripts/package/shipped-node.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
 import { NetworkLab } from '../../support/processes/network-lab.ts';
@@ -109,8 +110,8 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
       'utf8',
     );
     const versions = {
-      'Node.js': process.versions.node,
-      OpenSSL: process.versions.openssl,
+      'Node.js': shippedNode.version,
+      OpenSSL: components.find(({ name }: { name: string }) => name === 'OpenSSL').version,
       LevelDB: header.match(/(?<=kM..orVersion = )\d+/g)?.join('.'),
       'yoga-layout': JSON.parse(readFileSync('node_modules/yoga-layout/package.json', 'utf8'))
         .version,
@@ -123,6 +124,41 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     expect(licenses).toContain('OpenSSL, located at deps/openssl, is licensed as follows');
     expect(licenses).toMatch(/yoga-layout .*\s+MIT License\s+Copyright \(c\) Meta/);
   });
+
+  it('lists no component twice in either SBOM, as CycloneDX requires', () => {
+    for (const directory of ['dist', join(root, installed, '../../share/doc/mokv')]) {
+      const { components } = JSON.parse(readFileSync(join(directory, 'sbom.cdx.json'), 'utf8'));
+      const references = components.map((one: { 'bom-ref': string }) => one['bom-ref']);
+      expect(references).toEqual([...new Set(references)]);
+    }
+  });
+
+  it('contains the pinned Node.js', () => {
+    expect(JSON.parse(run(installed, [], 'version', '-j').stdout).node).toBe(shippedNode.version);
+  });
+
+  it.each(['--require ./missing.cjs', '--no-such-option', '--inspect-brk=127.0.0.1:0'])(
+    'ignores NODE_OPTIONS=%s, and forwards it to the program of mokv run',
+    async (options) => {
+      const { flags, endpoint } = await serveFlags();
+      await serve(installed, ['HOME=/options', `NODE_OPTIONS=${options}`], flags);
+      const env = {
+        HOME: join(root, 'options'),
+        MOKV_ENDPOINTS: endpoint,
+        PATH: process.env.PATH,
+        NODE_OPTIONS: options,
+      };
+      const mokv = (...args: string[]) =>
+        spawnSync(join(root, installed), args, { env, encoding: 'utf8' });
+      mokv('set', 'app/greeting', 'hello');
+      const program = ['sh', '-c', 'echo "$NODE_OPTIONS" "$0"', '--node-options=--jitless'];
+      expect(mokv('run', '--prefix=app/', '--', ...program)).toMatchObject({
+        status: 0,
+        stdout: `${options} --node-options=--jitless\n`,
+        stderr: '',
+      });
+    },
+  );
 
   it('has grpc-js built in', async () => {
     const { flags, endpoint } = await serveFlags();
