@@ -171,9 +171,9 @@ function checkPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth
 }
 
 /**
- * Checks that the server certificate contains a name that clients verify: `anyServerName` or, without it (release 0.1),
- * the advertised client host. If that host differs from bind-addr, a mismatch is only a warning, because clients may
- * dial another name that the certificate covers.
+ * Checks that the server certificate contains a name that clients verify: `anyServerName` or, in a certificate without
+ * it, the advertised client host. If that host differs from bind-addr, a mismatch is only a warning, because clients
+ * may dial another name that the certificate covers.
  */
 function checkHostName(pair: Pair, config: NodeConfig): string[] {
   const { bindAddress, advertised } = config;

@@ -9,7 +9,7 @@ const costs = {
   listBytes: 4 * 1024 * 1024,
 } as const;
 
-/** Lower bounds for the default limits. These were the fixed limits in release 0.2. */
+/** Lower bounds for the default limits. */
 const minimums = { connections: 2048, watches: 20_000 } as const;
 
 /** Share of all connections that one address may use. The rest is left for other clients, such as an operator. */

@@ -21,15 +21,15 @@ it('is the same on a node that starts from a snapshot, whatever was applied', as
 
 const shape = { keyBytes: 23, valueBytes: 100, stampBytes: 10, expiresAtMs: 0, leaseId: 0 };
 
-// Members that disagree on these numbers would drop different versions at the ceiling. `legacyBytes` is what 0.3.0 computes.
+// Members that disagree on these numbers would drop different versions at the ceiling.
 it.each([
-  [{}, [244, 33, 295]],
-  [{ expiresAtMs: 1, leaseId: 1 }, [362, 104, 423]],
-  [{ valueBytes: 2000 }, [2876, 233, 3535]],
-  [{ valueBytes: 4096 }, [4876, 233, 4876]],
+  [{}, [244, 33]],
+  [{ expiresAtMs: 1, leaseId: 1 }, [362, 104]],
+  [{ valueBytes: 2000 }, [2876, 233]],
+  [{ valueBytes: 4096 }, [4876, 233]],
 ])('changes only with a cluster version: %o', (change, expected) => {
   const item = itemFootprint({ ...shape, ...change });
-  expect([item.bytes, item.heapBytes, item.legacyBytes]).toEqual(expected);
+  expect([item.bytes, item.heapBytes]).toEqual(expected);
   expect(withLeases(item, 2, 1).bytes - item.bytes).toBe(1300);
 });
 

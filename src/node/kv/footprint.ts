@@ -13,16 +13,6 @@ export interface Footprint {
   readonly heapBytes: number;
 }
 
-export interface StoreFootprint extends Footprint {
-  /**
-   * The estimate to use instead of `bytes` for a member running release 0.3, which needs more memory for the same data
-   * because its buffers have more unused capacity.
-   */
-  readonly legacyBytes: number;
-}
-
-const legacyPageWasteMax = 1.6;
-
 /**
  * Estimated memory costs in bytes. `test/bench/footprint.ts` checks them against measurements of many store shapes. The
  * state machine uses the footprint to decide when to drop retained versions, so changing these or `pageWasteMax`
@@ -69,7 +59,7 @@ export function itemFootprint({
   stampBytes,
   expiresAtMs,
   leaseId,
-}: ItemShape): StoreFootprint {
+}: ItemShape): Footprint {
   const content = keyBytes + valueBytes + stampBytes;
   let packed = content + costs.numbers + (expiresAtMs === 0 ? 0 : costs.expiry);
   let heapBytes = costs.leafHeap + Math.ceil(costs.separatorShare * keyBytes);
@@ -81,8 +71,7 @@ export function itemFootprint({
   const fixedBytes = heapBytes + costs.leafNative;
   const isPaged = content <= stringBytesMax;
   const bytes = fixedBytes + Math.ceil(isPaged ? pageWasteMax * packed : bufferBytesOf(1, packed));
-  const legacyBytes = isPaged ? fixedBytes + Math.ceil(legacyPageWasteMax * packed) : bytes;
-  return { bytes, heapBytes, legacyBytes };
+  return { bytes, heapBytes };
 }
 
 function bufferBytesOf(items: number, packedBytes: number): number {
@@ -93,7 +82,7 @@ function bufferBytesOf(items: number, packedBytes: number): number {
 export function estimateMinFootprint({
   shortItems: short,
   longItems: long,
-}: BackupSize): StoreFootprint {
+}: BackupSize): Footprint {
   const packedBytesOf = ({ items, bytes, expiring }: ItemTotals): number =>
     bytes + items * costs.numbers + expiring * costs.expiry;
   const items = short.items + long.items;
@@ -103,7 +92,6 @@ export function estimateMinFootprint({
   return {
     bytes: unpagedBytes + pageWasteMax * packedBytesOf(short),
     heapBytes,
-    legacyBytes: unpagedBytes + legacyPageWasteMax * packedBytesOf(short),
   };
 }
 
@@ -111,21 +99,16 @@ export function isLarger(one: Footprint, other: Footprint): boolean {
   return one.bytes > other.bytes || one.heapBytes > other.heapBytes;
 }
 
-export function addFootprints(one: StoreFootprint, other: StoreFootprint): StoreFootprint {
+export function addFootprints(one: Footprint, other: Footprint): Footprint {
   return {
     bytes: one.bytes + other.bytes,
     heapBytes: one.heapBytes + other.heapBytes,
-    legacyBytes: one.legacyBytes + other.legacyBytes,
   };
 }
 
-export function withLeases(
-  items: StoreFootprint,
-  leases: number,
-  withKeys = leases,
-): StoreFootprint {
+export function withLeases(items: Footprint, leases: number, withKeys = leases): Footprint {
   const bytes = leases * costs.leaseHeap + withKeys * costs.leaseTreeHeap;
-  return addFootprints(items, { bytes, heapBytes: bytes, legacyBytes: bytes });
+  return addFootprints(items, { bytes, heapBytes: bytes });
 }
 
 /** The minimum heap needed to load this many keys and leases. */

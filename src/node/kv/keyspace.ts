@@ -2,7 +2,7 @@ import { type ByteString, copyOf } from '../../shared/keys/byte-string.ts';
 import type { FailedOutcome, LoggedOf, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { applyIncrement, type CounterError } from './commands/increment.ts';
-import { type StoreFootprint, withLeases } from './footprint.ts';
+import { type Footprint, withLeases } from './footprint.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
@@ -49,7 +49,7 @@ export class Keyspace {
     return this.#items.bytes;
   }
 
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return withLeases(this.#items.footprint, this.leases.size, this.leases.withKeys);
   }
 

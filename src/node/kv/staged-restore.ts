@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
 import { readStagedRecords } from './commands/staged-records.ts';
-import { addFootprints, type StoreFootprint, withLeases } from './footprint.ts';
+import { addFootprints, type Footprint, withLeases } from './footprint.ts';
 import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
 import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
 import { Retention } from './retention/retention.ts';
@@ -55,7 +55,7 @@ export class StagedRestore {
     return this.items.bytes + this.leases.size * leaseBytes + this.retention.kept.bytes;
   }
 
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return addFootprints(
       withLeases(this.items.footprint, this.leases.size),
       this.retention.kept.footprint,

@@ -33,8 +33,8 @@ const userBytesMax = 256;
  */
 const changesetMarker = '\xff';
 /**
- * Maximum size of encoded author metadata. This limit must not be raised, because release 0.3 drops longer metadata
- * during a restore. The changeset ID therefore has no space of its own and counts toward `userBytesMax`.
+ * Maximum size of encoded author metadata. Raising it needs a new cluster version, because a restore drops longer
+ * metadata. The changeset ID therefore has no space of its own and counts toward `userBytesMax`.
  */
 export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
 

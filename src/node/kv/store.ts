@@ -18,7 +18,7 @@ import type {
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
 import { findUnsupportedFeature } from './commands/command-versions.ts';
-import { addFootprints, type StoreFootprint } from './footprint.ts';
+import { addFootprints, type Footprint } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import type { KeyRange } from './key-range.ts';
@@ -105,7 +105,7 @@ export class Store {
   }
 
   /** Memory used by the keys, leases and retained versions. */
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return addFootprints(this.#keys.footprint, this.#retention.kept.footprint);
   }
 
@@ -114,7 +114,7 @@ export class Store {
     return this.#staged.bytes;
   }
 
-  get stagedFootprint(): StoreFootprint {
+  get stagedFootprint(): Footprint {
     return this.#staged.footprint;
   }
 
@@ -350,8 +350,8 @@ export class Store {
   }
 
   /**
-   * Returns the author metadata to record for a command. Omits the changeset ID until all members support it, because
-   * 0.3 and earlier ignore that field and their state would diverge.
+   * Returns the author metadata to record for a command. Omits the changeset ID before cluster version 10, so that
+   * replaying a stored log gives the same state.
    */
   #authorFields(command: AuthorFields): AuthorFields {
     const isSkipped = command.changeset && !this.#supports('wallClock');

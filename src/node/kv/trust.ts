@@ -198,7 +198,7 @@ export function inheritTrust(
 
 /**
  * Returns the change that recreates the state from `noTrust`. It is undefined for an empty state, so that snapshots and
- * content hashes match those of 0.3 and earlier, which have none.
+ * content hashes have the same layout as before cluster version 12. Peers compare the hashes.
  */
 export function toTrustMessage(trust: Trust): TrustChange | undefined {
   const message = readTrustChange({

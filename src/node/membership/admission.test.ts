@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { fixedBudget } from '../../../test/support/server/quota.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { StoreSummary } from '../replica/store-summary.ts';
-import { fixedBudget } from '../runtime/memory/member-budget.ts';
 import { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { Admission } from './admission.ts';
 
@@ -48,7 +48,7 @@ async function start({
     fixedBudget(name, { bytes: size * MiB, heapBytes: MiB });
   const update = (storeMiB: number, status: Partial<RaftStatus> = {}) => {
     const bytes = storeMiB * MiB;
-    const store = { bytes, footprint: { bytes, heapBytes: 1, legacyBytes: bytes } };
+    const store = { bytes, footprint: { bytes, heapBytes: 1 } };
     const quota = new StoreQuota(() => store, budget('n2', 32), setting < 0 ? undefined : setting);
     quota.others = [budget('n1', otherMiB)];
     const caughtUp = {

@@ -14,7 +14,7 @@ const limits = {
 
 /**
  * Why a node's memory does not limit the cluster. The node gossips this instead of its budget, so every leader learns
- * it, and nodes of 0.4 and earlier see a member without a budget.
+ * it.
  */
 export const exemptions = ['new', 'temporary'] as const;
 export type Exemption = (typeof exemptions)[number];

@@ -93,13 +93,10 @@ it('keeps the default session limit until sessions outgrow a small member', asyn
   ]);
 });
 
-it('counts a member once it has joined, and until it leaves', async () => {
+it('counts a member until it leaves', async () => {
   const { members, quota, settled } = await leaderOf({}, { 'memory-max': '256MiB' });
   const small = members[1] as (typeof members)[0];
   const budgets = () => settled() && quota.others.map(({ present }) => present.storeBytes / MiB);
-  small.tags.set('join', 'token');
-  expect(budgets()).toEqual([]);
-  small.tags.delete('join');
   expect(budgets()).toEqual([32]);
   small.status = 'left';
   expect(budgets()).toEqual([]);
@@ -150,14 +147,6 @@ it('counts a member that is down without its clients', async () => {
   expect(quota.others).not.toEqual([idle]);
   busy.status = 'failed';
   expect(settled() && quota.others).toEqual([idle]);
-});
-
-it('recognizes a member of 0.3.0 by its tag, and ignores one without a tag', async () => {
-  const { members, quota, settled } = await leaderOf({}, undefined, undefined);
-  members[1]?.tags.set('memory', [144 * MiB, 128 * MiB, 64 * MiB, 48 * MiB, 0].join(','));
-  expect(settled() && quota.others).toMatchObject([
-    { member: 'n1', isLegacy: true, present: { storeBytes: 144 * MiB } },
-  ]);
 });
 
 it('logs the ceiling of the smallest member once the store has a retention rule', async () => {

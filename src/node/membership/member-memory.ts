@@ -15,14 +15,13 @@ import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import {
   computeMemberBudget,
-  fixedBudget,
   type MemberBudget,
   withoutClients,
 } from '../runtime/memory/member-budget.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { type Admission, type Exemption, exemptions } from './admission.ts';
 import type { GossipAccess } from './gossip-access.ts';
-import { isInOtherCluster, joinTokenOf } from './member-tags.ts';
+import { isInOtherCluster } from './member-tags.ts';
 import type { GossipPool } from './own-tags.ts';
 
 const limits = {
@@ -46,7 +45,7 @@ interface MemberMemory extends StateLimits {
   readonly isSessionsLimitSet: boolean;
 }
 
-/** Encodes the `memory` gossip tag. Release 0.3 sends the first five fields and ignores the rest. */
+/** Encodes the `memory` gossip tag. */
 export function encodeMemoryTag(
   { stateLimits, isSessionsLimitSet }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
@@ -65,27 +64,20 @@ export function encodeMemoryTag(
   ].join(',');
 }
 
-/**
- * Parses a member's `memory` gossip tag. Returns undefined if the member advertises no valid memory budget, as with
- * 0.2 and earlier.
- */
+/** Parses a member's `memory` gossip tag. Returns undefined if it has no valid budget, as with Go mökv. */
 function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
-  const isValid =
-    bytes > 0 && heapBytes > 0 && Math.min(historyBytes, sessionsBytes) >= stateBytesMin;
-  if (!isValid) return undefined;
   const [withRestoreBytes, bytesMax, withRestoreBytesMax] = numbers.slice(5);
-  const budget =
-    withRestoreBytes && bytesMax && withRestoreBytesMax
-      ? {
-          member,
-          heapBytes,
-          present: { storeBytes: bytes, withRestoreBytes },
-          max: { storeBytes: bytesMax, withRestoreBytes: withRestoreBytesMax },
-          isLegacy: false,
-        }
-      : fixedBudget(member, { bytes, heapBytes }, true);
+  if (!(bytes && heapBytes && withRestoreBytes && bytesMax && withRestoreBytesMax))
+    return undefined;
+  if (Math.min(historyBytes, sessionsBytes) < stateBytesMin) return undefined;
+  const budget = {
+    member,
+    heapBytes,
+    present: { storeBytes: bytes, withRestoreBytes },
+    max: { storeBytes: bytesMax, withRestoreBytes: withRestoreBytesMax },
+  };
   return { budget, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1 };
 }
 
@@ -129,8 +121,7 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     for (const member of peers) {
       const memory = parseMemoryTag(member.name, member.tags.get(gossipTags.memory));
       if (member.status === 'left') known.delete(member.name);
-      // Nodes of 0.4 and earlier advertise a budget while they are still joining.
-      else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
+      else if (memory) known.set(member.name, memory);
     }
     exempt = peers.filter((one) => one.name !== id && isExempt(one)).map(({ name }) => name);
     for (const name of known.keys())

@@ -134,7 +134,7 @@ function directoryStep(status: RaftStatus, { id, suffrage }: Server): Step {
     : { type: 'record', id, change: { type: 'recordDirectory', id } };
 }
 
-/** A voter that asks to join is empty. Raft shows that sooner, but not at a new address or in 0.4 and earlier. */
+/** A voter that asks to join is empty. Raft shows that sooner, but not at a new address. */
 function* voterRequestSteps(plan: Plan, id: ServerId, request: JoinRequest): Generator<Step> {
   const { token, nonVoter, address } = request;
   const state = memberState(plan.status, id);
@@ -153,7 +153,7 @@ function* nonVoterRequestSteps(plan: Plan, server: Server, request: JoinRequest)
   if (nonVoter ? isStaging : !(isStaging || isInvited))
     yield onceVerified(plan, address, { type: 'stage', id, change });
   else if (nonVoter && isInvited) yield { type: 'forget', id };
-  // A staging node keeps asking until it votes, because leaders of 0.4 and earlier promote it only on request.
+  // A staging node keeps asking until it votes, because Go mökv may drop `isStaging` from the configuration.
   else if (!isStaging && address === server.address) yield { type: 'acknowledge', id, token };
 }
 
@@ -197,7 +197,7 @@ function* promotionSteps(
 function isReadyToVote({ status, members }: Plan, id: ServerId): boolean {
   const peer = peerOf(status, id);
   const member = members.find((one) => one.name === id && one.status === 'alive');
-  // Below cluster version 13, a node of release 0.5 accepts heartbeats before it knows that it can hold the data.
+  // A new member does not know yet whether it can hold the data.
   if (member && (isNewMember(member) || member.tags.has(gossipTags.joinNonVoter))) return false;
   if (isVoter(status.configuration, id) || status.unrecorded.includes(id)) return false;
   const hasCaughtUp = peer?.isResponsive === true && peer.matchIndex >= status.configurationIndex;

@@ -98,7 +98,7 @@ function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contac
 }
 
 /**
- * Re-establishes gossip with a peer. Nodes of 0.2 and earlier don't report their gossip address, so the last known
+ * Re-establishes gossip with a peer. Go mökv nodes don't report their gossip address, so the last known
  * address is used for them.
  */
 async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {

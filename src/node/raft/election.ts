@@ -170,7 +170,7 @@ export function requestVotes(
  * Otherwise, with slow disks, every voter would become a candidate in the meantime.
  *
  * The requests do wait until the candidate's log is durable. Otherwise the candidate could lose entries in a crash and
- * still be elected, because voters of 0.4 and earlier repeat an earlier vote without rechecking the log.
+ * still be elected, because hashicorp/raft voters repeat an earlier vote without rechecking the log.
  */
 function sendVoteRequests(state: RaftState, votes: VoteTally, leadershipTransfer: boolean): void {
   const candidacy = { ...candidateFields(state), type: 'requestVote', leadershipTransfer } as const;

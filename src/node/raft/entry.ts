@@ -3,7 +3,7 @@ import type { Configuration, ServerId } from './membership/configuration.ts';
 
 /**
  * hashicorp/raft's log types (raft-wire §4). Types 2 and 3 are deprecated peer changes and are never written. `cluster`
- * is specific to mokv and carries the cluster identity. Nodes that do not support it (Go mökv and release 0.1) reject
+ * is specific to mokv and carries the cluster identity. Nodes that do not support it (Go mökv) reject
  * any request that contains it, and so accept no later entries.
  */
 export const entryTypes = {

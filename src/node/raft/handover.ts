@@ -6,8 +6,7 @@ import { beginTransfer } from './transfer.ts';
 
 const limits = {
   /**
-   * Election timeouts between two of this node's handovers. An attempt blocks writes even if it fails, and nodes of 0.5
-   * and earlier do not report that they are drained, so they may hand the leadership straight back.
+   * Election timeouts between two of this node's handovers. An attempt blocks writes even if it fails.
    */
   retryTimeouts: 10,
   /** Each handover for priority multiplies the wait for the next by this: 30 s, 2 min, 8 min. */

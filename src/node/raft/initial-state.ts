@@ -15,7 +15,7 @@ export interface RaftOptions {
   readonly id: ServerId;
   /** This node's RPC address, as listed in the configuration. */
   readonly address: string;
-  /** The ID of this node's data directory. Omit it to behave like 0.4 and earlier, which have none. */
+  /** The ID of this node's data directory. Omit it to behave like Go mökv, which has none. */
   readonly directoryId?: string | undefined;
   /** By default, the node is admitted and fit to lead, with priority 0. */
   readonly conditions?: Partial<NodeConditions>;

@@ -43,13 +43,13 @@ export interface DirectoryRecord {
  */
 interface Response extends Envelope {
   readonly clusterVersion?: number | undefined;
-  /** The sender has hold-version, so `clusterVersion` is the one that it uses. Unset in 0.5 and earlier. */
+  /** The sender has hold-version, so `clusterVersion` is the one that it uses. */
   readonly holdsVersion?: boolean | undefined;
   /** The sender's configured election timeout, or undefined for the default (timeouts.ts). */
   readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */
   readonly isRemovalNotice?: boolean | undefined;
-  /** The sender started with an empty disk and cannot vote yet (membership/blank.ts). Unset in 0.4 and earlier. */
+  /** The sender started with an empty disk and cannot vote yet (membership/blank.ts). Unset by Go mökv. */
   readonly isBlank?: boolean | undefined;
 }
 
@@ -104,7 +104,7 @@ export interface AppendEntriesResponse extends Response {
   readonly isReceiving?: boolean | undefined;
   /** mokv heartbeat responses only: the voters that recently requested a pre-vote from the follower. */
   readonly candidates?: readonly ServerId[] | undefined;
-  /** mokv heartbeat responses only: how fit the follower is to lead (ranking.ts). Unset in 0.5 and earlier. */
+  /** mokv heartbeat responses only: how fit the follower is to lead (ranking.ts). */
   readonly isDrained?: boolean | undefined;
   readonly isUnfit?: boolean | undefined;
   readonly priority?: number | undefined;
@@ -171,7 +171,7 @@ export interface TimeoutNowResponse extends Response {
 /** A follower's request for a read index (Raft thesis §6.4). Specific to mokv and never sent to Go peers. */
 export interface ReadIndex extends Envelope {
   readonly type: 'readIndex';
-  /** Whether the sender would have acknowledged a heartbeat of this term. Unset in 0.3 and earlier. */
+  /** Whether the sender would have acknowledged a heartbeat of this term. */
   readonly mayVote?: boolean | undefined;
 }
 

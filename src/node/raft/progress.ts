@@ -53,7 +53,7 @@ export interface Progress {
   electionTimeoutMs: number | undefined;
   /** When the peer last responded to this leader. */
   contactAt: number | undefined;
-  /** Whether the peer reports its disk latency. For 0.2 and earlier, it is estimated from response times instead. */
+  /** Whether the peer reports its disk latency. For Go mökv, it is estimated from response times instead. */
   reportsDiskLatency: boolean;
   /** The peer's last reported disk latency (`WriteTimes`). */
   writingMs: number;

@@ -208,7 +208,7 @@ export interface PeerStatus extends NodeFreshness {
   readonly acceptsHeartbeats: boolean;
   /** Whether the peer would count toward a quorum now. */
   readonly isResponsive: boolean;
-  /** Whether the peer reports that it started with an empty disk. Nodes of 0.4 and earlier never do. */
+  /** Whether the peer reports that it started with an empty disk. Go mökv never does. */
   readonly isBlank: boolean;
   /** The last reported elapsed time of the peer's in-flight disk write, or 0 if there is none. */
   readonly writingMs: number;

@@ -74,8 +74,7 @@ function awaitsEntries(state: RaftState, peer: Progress): boolean {
 function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
   const own = state.persistence.writeTimes(state.now);
   if (own.writingMs < state.settings.electionTimeoutMs && !hasSlowDisk(state)) return false;
-  // Go mökv and nodes of 0.2 and earlier do not report disk latency, so infer it from how long their response has been
-  // outstanding.
+  // Go mökv does not report disk latency, so infer it from how long its response has been outstanding.
   const peerMs = (peer: Progress): number =>
     peer.reportsDiskLatency && isReplicationStalled(state, peer)
       ? diskMs(peer)

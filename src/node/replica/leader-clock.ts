@@ -13,7 +13,7 @@ export class LeaderClock {
    */
   #arrived: { readonly index: number; readonly term: number; readonly now: number } | undefined;
   #offsetMs: number | undefined;
-  /** The leader's timestamp in the last read index response, or 0 if it had none (0.2 and earlier). */
+  /** The leader's timestamp in the last read index response, or 0 if it had none. */
   readTimeMs = 0;
 
   /** Returns Unix milliseconds, or undefined until a timestamp has been received. `now` is monotonic. */

@@ -22,7 +22,6 @@ export interface AuditedCaller {
   /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
   readonly auth: {
     readonly token?: PresentedToken | undefined;
-    /** The validity dates are empty in calls forwarded by 0.3 and earlier. */
     readonly sslPeerCertificate?:
       | Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'>
       | undefined;

@@ -15,7 +15,7 @@ export function isIncrement<Part extends { readonly type: string }>(
  * The value of a key after an increment. An absent key counts as 0.
  *
  * In the log, an increment is a field of the set command, so permissions, quotas, sessions and watches need no special
- * case. In the API it is a separate operation, because 0.2 and earlier would ignore the field and store an empty value.
+ * case. In the API it is a separate operation, because Go mökv would ignore the field and store an empty value.
  */
 export function applyIncrement(
   key: ByteString,

@@ -1,6 +1,6 @@
 import { versionSuffixBytes } from '../../../shared/keys/backup-size.ts';
 import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
-import type { StoreFootprint } from '../footprint.ts';
+import type { Footprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { stripAuthor } from '../stamp.ts';
 import { type Item, Items } from '../tree/items.ts';
@@ -30,7 +30,7 @@ export class RetainedVersions {
     return this.#tree.bytes;
   }
 
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return this.#tree.footprint;
   }
 

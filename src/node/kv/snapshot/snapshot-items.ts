@@ -1,6 +1,6 @@
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { stringBytesMax } from '../../../shared/keys/stored-bytes.ts';
-import type { StoreFootprint } from '../footprint.ts';
+import type { Footprint } from '../footprint.ts';
 import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
@@ -34,7 +34,7 @@ export class ItemsReader {
   }
 
   /** Memory used by the items read so far, excluding the leaf being built. */
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return this.#items.footprint;
   }
 

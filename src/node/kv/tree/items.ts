@@ -1,5 +1,5 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import type { StoreFootprint } from '../footprint.ts';
+import type { Footprint } from '../footprint.ts';
 import { contains, isOneKey, type KeyRange } from '../key-range.ts';
 import { ItemRange, unpackWithRevision } from './item-range.ts';
 import {
@@ -97,7 +97,7 @@ export class Items implements ItemsView {
     return this.#root.bytes;
   }
 
-  get footprint(): StoreFootprint {
+  get footprint(): Footprint {
     return footprintOfSummary(this.#root);
   }
 

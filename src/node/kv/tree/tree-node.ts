@@ -1,6 +1,6 @@
 import { invariant } from '../../../shared/invariant.ts';
 import { type ByteString, copyOf } from '../../../shared/keys/byte-string.ts';
-import { itemFootprint, type StoreFootprint } from '../footprint.ts';
+import { type Footprint, itemFootprint } from '../footprint.ts';
 import { addItems, itemAt, type LeafItems, pageGrowth, takeItems, widthMax } from './leaf-items.ts';
 import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.ts';
 import { noPage, type Owner } from './page.ts';
@@ -17,10 +17,9 @@ export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
-  /** Estimates of the subtree's memory usage. See `StoreFootprint` for the meaning of these three fields. */
+  /** Estimates of the subtree's memory usage. See `Footprint` for the meaning of these two fields. */
   memoryBytes: number;
   heapBytes: number;
-  legacyBytes: number;
   /** How many items have a lease. */
   leased: number;
   /** The lowest `expiresAtMs`, or Infinity if no item expires. */
@@ -80,7 +79,7 @@ export function ensureOwned(node: TreeNode, owner: Owner): TreeNode {
 }
 
 function createNode(
-  { size, bytes, memoryBytes, heapBytes, legacyBytes, leased, firstExpiryMs }: Summary,
+  { size, bytes, memoryBytes, heapBytes, leased, firstExpiryMs }: Summary,
   { owner, page, slots, fingerprints }: LeafItems,
   children: TreeNode[],
   separators: readonly ByteString[],
@@ -97,7 +96,6 @@ function createNode(
     bytes,
     memoryBytes,
     heapBytes,
-    legacyBytes,
     leased,
     firstExpiryMs,
   };
@@ -127,7 +125,6 @@ export const emptySummary: Readonly<Summary> = {
   bytes: 0,
   memoryBytes: 0,
   heapBytes: 0,
-  legacyBytes: 0,
   leased: 0,
   firstExpiryMs: never,
 };
@@ -137,24 +134,19 @@ export function summaryOf(packed: PackedItem): Summary {
 }
 
 export function summaryOfShape(shape: ItemShape): Summary {
-  const { bytes: memoryBytes, heapBytes, legacyBytes } = itemFootprint(shape);
+  const { bytes: memoryBytes, heapBytes } = itemFootprint(shape);
   return {
     size: 1,
     bytes: shape.keyBytes + shape.valueBytes,
     memoryBytes,
     heapBytes,
-    legacyBytes,
     leased: shape.leaseId === 0 ? 0 : 1,
     firstExpiryMs: shape.expiresAtMs || never,
   };
 }
 
-export function footprintOfSummary({
-  memoryBytes,
-  heapBytes,
-  legacyBytes,
-}: Summary): StoreFootprint {
-  return { bytes: memoryBytes, heapBytes, legacyBytes };
+export function footprintOfSummary({ memoryBytes, heapBytes }: Summary): Footprint {
+  return { bytes: memoryBytes, heapBytes };
 }
 
 export function add(node: Summary, part: Summary): void {
@@ -162,7 +154,6 @@ export function add(node: Summary, part: Summary): void {
   node.bytes += part.bytes;
   node.memoryBytes += part.memoryBytes;
   node.heapBytes += part.heapBytes;
-  node.legacyBytes += part.legacyBytes;
   node.leased += part.leased;
   if (part.firstExpiryMs < node.firstExpiryMs) node.firstExpiryMs = part.firstExpiryMs;
 }
@@ -173,7 +164,6 @@ export function subtract(node: TreeNode, part: Summary): void {
   node.bytes -= part.bytes;
   node.memoryBytes -= part.memoryBytes;
   node.heapBytes -= part.heapBytes;
-  node.legacyBytes -= part.legacyBytes;
   node.leased -= part.leased;
   if (part.firstExpiryMs === never || part.firstExpiryMs > node.firstExpiryMs) return;
   let firstMs = never;

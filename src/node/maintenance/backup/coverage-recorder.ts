@@ -65,9 +65,6 @@ export class CoverageRecorder {
     );
     return this.#node.status().raft.configuration.servers.map(({ id }) => {
       const tags = running.find(({ name }) => name === id)?.tags;
-      // Nodes of 0.4 and earlier advertise only that they have backup-dir.
-      if (tags?.has(gossipTags.backup) && !tags.has(gossipTags.backupSettings))
-        return { id, settings: ['backup-dir'] };
       return { id, settings: tags && parseSettingsTag(tags.get(gossipTags.backupSettings) ?? '') };
     });
   }

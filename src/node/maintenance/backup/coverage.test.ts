@@ -31,7 +31,7 @@ it('dismisses only backups that have stopped', () => {
   expect(() => dismissCoverage(covered)).toThrow('backup-dir is still set on n1');
 });
 
-it('reports a restore in a form that clients of 0.5 take for a dismissal', () => {
+it('reports a restore without its placeholder member', () => {
   expect(toCoverageMessage(restoredCoverage)).toEqual({ dismissed: true, restored: true });
   for (const other of [covered, stopped, dismissed]) expect(toCoverageMessage(other)).toBe(other);
 });

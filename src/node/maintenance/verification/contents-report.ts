@@ -88,8 +88,7 @@ export async function hashContents(
     metadata.add(record);
     if (slices.isOver(1 + (record.length >> 10))) await pause();
   }
-  // Hash users and roles only if any have ever been created, so that the hash otherwise matches that of
-  // 0.2 and earlier, which do not store them.
+  // Hash users and roles only if any have ever been created. Peers compare the hashes, so the layout must not change.
   if (state.subjects.version > 0)
     metadata.add(Buffer.from(JSON.stringify(toSubjectsMessage(state.subjects))));
   metadata.add(`${state.revision}`);

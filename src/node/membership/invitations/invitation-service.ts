@@ -198,7 +198,7 @@ export class InvitationService {
 
   #checkRotation(rotation: ClusterRotation | undefined, { certificate }: LoadedAuthority): void {
     const { step, oldFingerprint } = rotation ?? {};
-    // A node of release 0.4 would ignore the rotation's files.
+    // Below this cluster version, a member may be rolled back to a release that ignores the rotation's files.
     if (isRotating(step) && this.#writer.clusterVersion < clusterVersions.sharedState)
       throw (
         heldVersionError(

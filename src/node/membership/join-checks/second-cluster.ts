@@ -55,7 +55,7 @@ interface Conflict extends JoinProblem {
 export class SecondClusterGuard {
   readonly #options: SecondClusterOptions;
   readonly #settings: string;
-  /** Holds the accepted join settings. Nodes of 0.3 and earlier did not write it. */
+  /** Holds the accepted join settings. Missing in data directories of 0.3 and earlier. */
   readonly #path: string;
   #mayStop = false;
   /** Whether the node ran without join settings before. Its new ones are accepted only once it has a peer. */

@@ -30,7 +30,7 @@ export interface Server {
   readonly directoryId?: string;
   /**
    * Set on a non-voter that is meant to vote, and that the leader promotes once it has caught up. It does not affect
-   * quorums, so Go mökv and nodes of 0.4 and earlier may drop it.
+   * quorums, so Go mökv may drop it.
    */
   readonly isStaging?: true;
 }

@@ -108,7 +108,7 @@ function directoryToRecord(
   if (state.membership.configuration.servers.length === 1) return undefined;
   if (peer?.isBlank) return directoryId;
   // Recording a first ID only narrows what counts, so it is safe for a voter. Wait until the peer has stored the
-  // version entry: until then, 0.4 and earlier can open its directory and may drop the ID.
+  // version entry: until then, it can be rolled back to a release that drops the ID.
   const isFinal = !peer || (peer.acceptsHeartbeats && peer.matchIndex >= versionIndex);
   return server.directoryId === undefined && isFinal ? directoryId : undefined;
 }

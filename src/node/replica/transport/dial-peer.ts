@@ -99,7 +99,7 @@ async function dialPlain(
 
 /**
  * Opens a connection for forwarded client calls, separate from Raft so that large values do not delay heartbeats.
- * Returns undefined if the peer does not support forwarding (release 0.1).
+ * Returns undefined if the peer does not support forwarding (Go mökv).
  */
 export async function dialForCalls(
   peer: Peer,

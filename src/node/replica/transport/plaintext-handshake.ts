@@ -9,7 +9,7 @@ import { callsProtocol, mokvProtocol } from './transport-security.ts';
  */
 const raftPreamble = Buffer.from(mokvProtocol, 'latin1');
 
-/** The greeting for call-forwarding connections. Nodes of release 0.1 respond by closing the connection. */
+/** The greeting for call-forwarding connections. Go mökv nodes respond by closing the connection. */
 const callsPreamble = Buffer.from(callsProtocol, 'latin1');
 
 /** The first byte of a TLS client hello. */

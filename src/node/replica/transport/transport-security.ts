@@ -42,10 +42,7 @@ export interface TransportSecurity {
  */
 export const mokvProtocol = 'mokv-raft';
 
-/**
- * The ALPN name for connections that carry forwarded client calls. Nodes of release 0.1 select `mokvProtocol` when both
- * are offered.
- */
+/** The ALPN name for connections that carry forwarded client calls. Go mökv does not select it. */
 export const callsProtocol = 'mokv-call';
 
 const contexts = new WeakMap<SecureContextOptions, SecureContext>();

@@ -1,4 +1,3 @@
-import type { Footprint } from '../../kv/footprint.ts';
 import type { MemoryBudget } from './budget.ts';
 import type { MemoryPool } from './pool.ts';
 
@@ -15,11 +14,11 @@ const limits = {
    */
   restoreOvershoot: 1.3,
   /**
-   * The memory that release 0.3 allowed for the store and a staged restore together, as a multiple of the memory not
-   * reserved for clients (0.5 for the store plus 0.625 for the restore). `withRestoreBytes` is never set below that
-   * allowance, even though the allowance exceeds the memory pool on nodes with more than about 20 GiB of memory.
+   * The minimum memory for the store and a staged restore together, as a multiple of the memory not reserved for
+   * clients (0.5 for the store plus 0.625 for the restore). It lets a large node restore over a full store, and exceeds
+   * the memory pool on nodes with more than about 20 GiB of memory.
    */
-  legacyStoresShare: 2.25 / 2,
+  withRestoreShareMin: 2.25 / 2,
 } as const;
 
 export const { restoreOvershoot } = limits;
@@ -39,11 +38,6 @@ export interface MemberBudget {
   readonly present: StoreSpace;
   /** The space available to the store with no clients connected. Used while the member is down. */
   readonly max: StoreSpace;
-  /**
-   * Whether the member runs release 0.3. If so, its budget is checked against that version's store size estimate
-   * (`legacyBytes`).
-   */
-  readonly isLegacy: boolean;
 }
 
 export function computeMemberBudget(
@@ -54,8 +48,8 @@ export function computeMemberBudget(
   const { longLivedBytes, storeMax } = pool;
   const spaceIn = (bytes: number): StoreSpace => {
     const storeBytes = Math.ceil(Math.max(Math.min(storeMax.bytes, bytes), 1));
-    const legacyBytes = limits.legacyStoresShare * Math.min(bytes, longLivedBytes - clientBytes);
-    const withRestoreBytes = Math.max(bytes, restoreOvershoot * storeBytes, legacyBytes);
+    const bytesMin = limits.withRestoreShareMin * Math.min(bytes, longLivedBytes - clientBytes);
+    const withRestoreBytes = Math.max(bytes, restoreOvershoot * storeBytes, bytesMin);
     return { storeBytes, withRestoreBytes: Math.ceil(withRestoreBytes) };
   };
   const steps = Math.ceil((limits.steps * pool.storesBytesMax) / longLivedBytes);
@@ -64,21 +58,7 @@ export function computeMemberBudget(
     heapBytes: storeMax.heapBytes,
     present: spaceIn((steps * longLivedBytes) / limits.steps),
     max: spaceIn(longLivedBytes),
-    isLegacy: false,
   };
-}
-
-/**
- * Creates a constant memory budget for a member's store. The budget does not shrink as clients use memory, and does not
- * limit the combined size of the store and a staged restore.
- */
-export function fixedBudget(
-  member: string,
-  { bytes, heapBytes }: Footprint,
-  isLegacy = false,
-): MemberBudget {
-  const space = { storeBytes: bytes, withRestoreBytes: Number.POSITIVE_INFINITY };
-  return { member, heapBytes, present: space, max: space, isLegacy };
 }
 
 export function withoutClients(budget: MemberBudget): MemberBudget {

@@ -1,23 +1,24 @@
 import { describe, expect, it } from 'vitest';
+import { fixedBudget } from '../../../../test/support/server/quota.ts';
 import { defaultStateLimits } from '../../kv/state-limits.ts';
 import { storeAlarms } from '../../observability/store-alarms.ts';
 import { computeBudget, computeStateLimits, computeStoreBudget } from './budget.ts';
 import { checkStoreFits } from './check-fit.ts';
-import { computeMemberBudget, fixedBudget } from './member-budget.ts';
+import { computeMemberBudget } from './member-budget.ts';
 import { MemoryPool } from './pool.ts';
 import { StoreQuota } from './store-quota.ts';
 
 const MiB = 1024 * 1024;
-const sized = (member: string, size: number, isLegacy = false) =>
-  fixedBudget(member, { bytes: size * MiB, heapBytes: 50 * MiB }, isLegacy);
+const sized = (member: string, size: number) =>
+  fixedBudget(member, { bytes: size * MiB, heapBytes: 50 * MiB });
 const own = sized('n1', 100);
 const memory = { bytes: 512 * MiB, heapBytes: 256 * MiB, source: 'container' } as const;
 
 /** All in MiB. */
-function held(size: number, footprint = size, heap = 0, legacy = footprint) {
+function held(size: number, footprint = size, heap = 0) {
   return {
     bytes: size * MiB,
-    footprint: { bytes: footprint * MiB, heapBytes: heap * MiB, legacyBytes: legacy * MiB },
+    footprint: { bytes: footprint * MiB, heapBytes: heap * MiB },
   };
 }
 
@@ -65,16 +66,6 @@ describe('without a setting', () => {
     expect(quotaOf(held(60)).checkGrowth(60 * MiB)).toBeUndefined();
     expect(quotaOf(held(60)).checkGrowth(70 * MiB)?.hint).toContain('try again');
   });
-});
-
-it('a member of 0.3.0 is checked in its own units', () => {
-  const withLegacy = (store: ReturnType<typeof held>) =>
-    Object.assign(quotaOf(store), { others: [sized('n2', 50, true)] });
-  expect(withLegacy(held(20, 41, 0, 49.9)).checkGrowth(0)).toBeUndefined();
-  expect(withLegacy(held(20, 41, 0, 50)).checkGrowth(0)?.hint).toContain('upgrade n2');
-  const full = withLegacy(held(50));
-  expect(full.checkRestore(held(62))).toBeUndefined();
-  expect(full.checkRestore(held(51, 51, 0, 63))?.hint).toContain('upgrade n2');
 });
 
 describe('with the budget of a pool', () => {

@@ -2,7 +2,7 @@ import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { withoutStack } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
-import type { StoreFootprint } from '../../kv/footprint.ts';
+import type { Footprint } from '../../kv/footprint.ts';
 import type { Retention } from '../../kv/retention/retention.ts';
 import type { StoreCeiling } from '../../kv/state-limits.ts';
 import { type MemberBudget, restoreOvershoot, withoutClients } from './member-budget.ts';
@@ -24,14 +24,14 @@ const limits = {
 /** The size of a store or of a staged restore. */
 export interface StoreSize {
   readonly bytes: number;
-  readonly footprint: StoreFootprint;
+  readonly footprint: Footprint;
 }
 
 export interface QuotaStore extends StoreSize {
   /** If given, the sizes must change only when it does. */
   readonly appliedIndex?: number;
   readonly retention?: Retention;
-  readonly stagedFootprint?: StoreFootprint;
+  readonly stagedFootprint?: Footprint;
 }
 
 /** The member with the least capacity, and the inputs that it was chosen from. */
@@ -234,7 +234,7 @@ export class StoreQuota {
  * data. If the budget is already exhausted, the result is at most the current size.
  */
 function fittingBytes({ bytes, footprint }: StoreSize, budget: MemberBudget): number {
-  const usedBytes = budget.isLegacy ? footprint.legacyBytes : footprint.bytes;
+  const usedBytes = footprint.bytes;
   const growth = Math.min(
     (budget.present.storeBytes - usedBytes) / (usedBytes + limits.priorBytes),
     (budget.heapBytes - footprint.heapBytes) / footprint.heapBytes,
@@ -242,12 +242,8 @@ function fittingBytes({ bytes, footprint }: StoreSize, budget: MemberBudget): nu
   return Math.max(Math.floor(bytes + growth * (bytes + limits.priorBytes)), 1);
 }
 
-/**
- * Whether a restore would fit in the member's memory if the store were empty. For a member running release 0.3, applies
- * the size check from that version.
- */
+/** Whether a restore would fit in the member's memory if the store were empty. */
 function fitsAlone(staged: StoreSize, budget: MemberBudget): boolean {
-  if (budget.isLegacy) return staged.bytes < limits.overshoot * fittingBytes(staged, budget);
   const { bytes, heapBytes } = staged.footprint;
   return (
     bytes <= restoreOvershoot * budget.present.storeBytes &&
@@ -265,10 +261,8 @@ function closeClientsHint({ member }: MemberBudget): string {
   return `close connections or watches on ${member}`;
 }
 
-function addMemoryHint({ member, isLegacy }: MemberBudget): string {
-  return isLegacy
-    ? `upgrade ${member} or give it more memory (memory-max)`
-    : `give ${member} more memory (memory-max)`;
+function addMemoryHint({ member }: MemberBudget): string {
+  return `give ${member} more memory (memory-max)`;
 }
 
 function storeFullError(message: string, hint: string): MokvError {

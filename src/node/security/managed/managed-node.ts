@@ -149,7 +149,7 @@ export class ManagedNode {
     return managed && withConfigurationFile(managedFileIn(managed.directory), () => work(managed));
   }
 
-  /** Only warns, because 0.4 and earlier started with such a key. */
+  /** Only warns, because existing nodes may have such a key and must still start. */
   async #checkCaKey({ directory }: ManagedConfig): Promise<void> {
     const error = await findOpenPermissions(join(directory, 'ca-key.pem'));
     const warning = error ? `${error.message}; ${error.hint}` : '';

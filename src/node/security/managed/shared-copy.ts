@@ -3,7 +3,7 @@ export interface Version {
   /** Counts the commands that have set it. */
   readonly version: number;
   readonly digest: string;
-  /** The cluster that counted the version. Not recorded for gossip keys, or by release 0.5. */
+  /** The cluster that counted the version. Not recorded for gossip keys, or in files written by release 0.5. */
   readonly clusterId?: string | undefined;
 }
 

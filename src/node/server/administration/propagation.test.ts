@@ -12,20 +12,15 @@ import { waitUntilEnforced } from './propagation.ts';
 
 const policy = { policy: { version: 2, digest: '', policy: '', model: '', author: 'root' } };
 const tokens = { acceptsTokens: false };
-const member = (state: string, appliedIndex = 9) => ({
-  appliedIndex,
-  sharedState: { policy: { state } },
-});
+const member = (appliedIndex = 9) => ({ appliedIndex, sharedState: {} });
 const late = /may take a few more seconds to reach n2/;
 
 /** The change, the leader's view of n2, n2's status, and the expected warning. */
 type Row = [string, TrustChange, Partial<PeerStatus>, mokv.v1.IStatusResponse | undefined, RegExp?];
 
 it.each<Row>([
-  ['enforces the change', policy, {}, member('current')],
-  ['has the entry, but has not applied it', tokens, {}, member('current', 8), late],
-  ['has applied a policy without installing it', policy, {}, member('behind'), late],
-  ['lacks a policy that the change does not concern', tokens, {}, member('behind')],
+  ['enforces the change', policy, {}, member()],
+  ['has the entry, but has not applied it', tokens, {}, member(8), late],
   ['is unmanaged', policy, {}, { appliedIndex: 9 }, /n2 is not a managed member/],
   [
     'is stale, and still serves file users',

@@ -53,7 +53,7 @@ export async function waitUntilEnforced(
     const asked = callLeader(leaderCalls, clusterService.status, {}, { identity, member });
     const status = await asked.catch(ignoreMokvError);
     if (status) return status.appliedIndex >= index ? appliedWarnings(status, change) : undefined;
-    // The call fails if the member is too old, or rejects this user.
+    // The call fails if the member runs Go mökv, or rejects this user.
     const { matchIndex = 0, lastContactMs = 0 } = peerOf(member) ?? {};
     return matchIndex >= index && lastContactMs < performance.now() - notifiedAtMs ? [] : undefined;
   };
@@ -82,12 +82,9 @@ function laggingWarnings(id: string, { trust, policy }: Change): string[] {
     : [];
 }
 
-/** Undefined for a member of release 0.5 that has applied a policy, but not installed it yet. */
 function appliedWarnings(
   { nodeId, sharedState }: mokv.v1.StatusResponse,
   { trust }: Change,
-): string[] | undefined {
-  if (trust?.policy === undefined) return [];
-  if (!sharedState) return [unmanagedWarning(nodeId)];
-  return sharedState.policy?.state === 'behind' ? undefined : [];
+): string[] {
+  return trust?.policy === undefined || sharedState ? [] : [unmanagedWarning(nodeId)];
 }

@@ -1,6 +1,5 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService, method } from '../../../api/services.ts';
-import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command } from '../../kv/commands/command.ts';
 import { parseCommandMessage } from '../../kv/commands/command-message.ts';
@@ -32,12 +31,7 @@ export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreSte
     // restored keys must still reach the leader.
     const options = { identity, clientRetries };
     const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
-    const { revision } = await step.catch((error: unknown) => {
-      // A leader of release 0.2 does not support forwarded restore steps.
-      const isOld = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
-      throw isOld ? notLeaderError(node.leader) : error;
-    });
-    return revision;
+    return (await step).revision;
   };
 }
 

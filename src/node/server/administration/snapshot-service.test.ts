@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { setUser, someUser } from '../../../../test/support/kv/subjects.ts';
 import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
+import { fixedBudget } from '../../../../test/support/server/quota.ts';
 import { readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import { fixedBudget } from '../../runtime/memory/member-budget.ts';
 
 type Part = mokv.v1.ISnapshotPart;
 

@@ -103,7 +103,7 @@ class Restore {
   #staging: Promise<unknown> | undefined;
   /** The term in which staging began. A leader in a later term drops the staged keys. */
   #stagedTerm: number | undefined;
-  readonly #totals = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0, legacyBytes: 0 } };
+  readonly #totals = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
   #discardsStore = false;
 
   constructor(node: LocalNode, call: ServedCall) {

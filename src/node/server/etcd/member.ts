@@ -77,7 +77,7 @@ export class Member {
     return this.#relayedRevision > this.#context.node.revision;
   }
 
-  /** Ensures that `isReady` is true. Rejects if there is no leader or a member runs release 0.1. */
+  /** Ensures that `isReady` is true. Rejects if there is no leader or the cluster version is too low. */
   async ready({ identity }: ServedCall): Promise<void> {
     const { node, leaderCalls, store } = this.#context;
     if (!this.isReady) await store.reads.barrier();

@@ -18,8 +18,8 @@ const limits = {
    */
   hugeCopiesMax: 2,
   /**
-   * A response up to this fraction of the node's memory may exceed the memory pool's limit, so that requests that
-   * succeeded in 0.3 and earlier still succeed.
+   * A response up to this fraction of the node's memory may exceed the memory pool's limit, so that a large
+   * response does not fail only because the pool is small.
    */
   overdraftShare: 1 / 5,
 } as const;

@@ -6,7 +6,7 @@ import type { LocalNode } from '../local-node.ts';
 import { LeaderConnection } from './leader-connection.ts';
 
 const limits = {
-  /** How long to wait before redialing a leader that does not support forwarding (release 0.1). */
+  /** How long to wait before redialing a leader that does not support forwarding (Go mökv). */
   refusedMs: 5000,
   /** Calls to a former leader are abandoned after this long, since it may be partitioned. */
   formerLeaderMs: 5000,

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { fixedBudget } from '../../../../test/support/server/quota.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
-import { fixedBudget } from '../../runtime/memory/member-budget.ts';
 import { StoreQuota } from '../../runtime/memory/store-quota.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
@@ -94,7 +94,7 @@ describe('retained versions', () => {
     await write('app/a', 'x'.repeat(1000));
     const held = () => ({
       bytes: server.node.storeBytes,
-      footprint: { bytes: 0, heapBytes: 0, legacyBytes: 0 },
+      footprint: { bytes: 0, heapBytes: 0 },
     });
     server.node.quota = new StoreQuota(held, fixedBudget('n1', { bytes: 1, heapBytes: 1 }), 1000);
     const request = { key: 'app/a' };

@@ -40,7 +40,7 @@ const limits = {
  * The node's watch engine, shared by all APIs. Watches on the same range form a group. As the store applies a change,
  * the hub appends its events to the batches of the matching groups. Watches send them later, round-robin, yielding to
  * other work. The hub subscribes to the store only while there are watches. A stale node cancels watches with NO_LEADER
- * or UNAVAILABLE, because every released client resumes after those codes.
+ * or UNAVAILABLE, because clients resume after those codes.
  */
 export class WatchHub {
   readonly #node: LocalNode;

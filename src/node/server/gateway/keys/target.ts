@@ -80,7 +80,7 @@ export class Target {
     const all: readonly string[] = Object.values(parameters).flat();
     for (const [name, value] of this.#query) {
       // Ignore a parameter meant for another kind of request if it is set to false. Client libraries send disabled
-      // flags explicitly, and release 0.3 accepts "false" for any known parameter.
+      // flags explicitly.
       const isOff = flags.includes(name) ? parseBoolean(value) === false : value === 'false';
       if (known.includes(name) || (isOff && all.includes(name))) continue;
       throw new MokvError(
