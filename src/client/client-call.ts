@@ -1,7 +1,6 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { checkKey, type Method, validateOptions } from './check-arguments.ts';
 import type { CallOptions } from './kv-api.ts';
-import { explainUnsupported } from './legacy-servers.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
 /** The context published to the `mokv:call` tracing channel for each call, along with its result or error. */
@@ -30,7 +29,7 @@ export async function clientCall<Options extends CallOptions, Result>(
       ? callChannel.tracePromise(() => run(options), record)
       : run(options));
   } catch (error) {
-    throw errorForCaller(explainUnsupported(error, record.method), options.signal);
+    throw errorForCaller(error, options.signal);
   }
 }
 

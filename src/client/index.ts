@@ -18,7 +18,7 @@ export {
   type TlsOptions,
   type TokenOptions,
 } from './connect.ts';
-export type { MemberRecord, ReportedMember } from './health/members.ts';
+export type { MemberRecord } from './health/members.ts';
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';
 export type { KvView, UpdateOptions, ViewOptions } from './keys/kv-view.ts';
 export type {

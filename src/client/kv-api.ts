@@ -79,8 +79,8 @@ export interface Item {
   /** The ID of the lease that the key is attached to, or 0 if there is none. */
   readonly leaseId: number;
   /**
-   * The author of the last change. Range reads include it only with `authors`. Not available for keys written by
-   * 0.2 and earlier or copied from etcd.
+   * The author of the last change. Range reads include it only with `authors`. Not available for keys written before
+   * cluster version 7 or copied from etcd.
    */
   readonly author?: Author;
 }
@@ -106,7 +106,7 @@ export interface RequestId {
 }
 
 export interface NoteOptions {
-  /** The reason for the change, up to 256 bytes. Ignored by servers of 0.2 and earlier. */
+  /** The reason for the change, up to 256 bytes. */
   readonly note?: string | undefined;
   /** An ID from `newChangeset`. `mokv revert` undoes all writes in a changeset together. */
   readonly changeset?: string | undefined;
@@ -169,11 +169,6 @@ export interface KeyRange {
   readonly end?: string | undefined;
 }
 
-/**
- * @deprecated Use `KeyRange`. This type and the range methods' type parameter remain for code written for release 0.2.
- */
-export type Bounded<Range extends KeyRange> = Range;
-
 export interface RestrictionListener {
   /**
    * Called once if your permissions cover only part of the range, meaning that the result may be incomplete. If the
@@ -204,12 +199,9 @@ export interface RangeOptions extends MatchOptions {
    * entry.
    */
   readonly delimiter?: string | undefined;
-  /**
-   * A secondary delimiter. Like `delimiter`, but keys are only collapsed if at least two would be in the group. Ignored
-   * by servers of 0.2 and earlier.
-   */
+  /** A secondary delimiter. Like `delimiter`, but keys are only collapsed if at least two would be in the group. */
   readonly softDelimiter?: string | undefined;
-  /** Truncates values to this many bytes. Ignored by servers of 0.2 and earlier. */
+  /** Truncates values to this many bytes. */
   readonly valueBytesMax?: number | undefined;
   /** Includes `author` in each item. */
   readonly authors?: boolean | undefined;
@@ -442,14 +434,14 @@ export type Outcome =
   | {
       readonly known: true;
       /**
-       * The write's result. For compatibility, it uses only the `OperationResult` types of 0.3 and earlier: a
-       * transaction or lease grant is reported as a `set` with its revision, and a lease revocation as a `deleteRange`.
-       * A transaction whose comparisons failed is reported as a `failure` with CONDITION_FAILED.
+       * The write's result. A transaction or lease grant is reported as a `set` with its revision, and a lease
+       * revocation as a `deleteRange`. A transaction whose comparisons failed is reported as a `failure` with
+       * CONDITION_FAILED.
        */
       readonly result: OperationResult;
       /** Set only for a transaction that ran its `success` or `failure` list. */
       readonly txn?: Pick<TxnResult, 'succeeded' | 'revision'>;
-      /** Set only for a lease grant. Servers of 0.3 and earlier omit it. */
+      /** Set only for a lease grant. */
       readonly lease?: Pick<LeaseInfo, 'id' | 'ttlMs'>;
     }
   | { readonly known: false };

@@ -4,6 +4,7 @@ import { MokvError } from '../shared/errors.ts';
 import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import type { PastTime } from '../shared/time/past-time.ts';
+import { unixTimeMs } from '../shared/time/unix-time.ts';
 import { AccessClient } from './administration/access-client.ts';
 import { ClusterClient } from './administration/cluster-client.ts';
 import { GossipClient } from './administration/gossip-client.ts';
@@ -29,7 +30,6 @@ import {
 import { KvView } from './keys/kv-view.ts';
 import { readHistory } from './keys/read-history.ts';
 import { RetentionClient } from './keys/retention-client.ts';
-import { findRevisionAt } from './keys/revision-at.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { jsonCodec, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
@@ -57,6 +57,7 @@ import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
+import { unsupportedServerError } from './unsupported-server.ts';
 
 /** How many grants are remembered for `keepLeaseAlive`, which is normally called right after. */
 const grantsMax = 1000;
@@ -129,10 +130,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    * Watches a range and yields every change, with no gaps. Runs until you break out of the loop, or throws CANCELLED
    * when the signal aborts.
    */
-  watch<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: WatchOptions = {},
-  ): AsyncGenerator<WatchMessage, void, void> {
+  watch(range: KeyRange, options: WatchOptions = {}): AsyncGenerator<WatchMessage, void, void> {
     const bounds = validateRange(range);
     const call = validateOptions('watch', options);
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
@@ -166,15 +164,14 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       if (Object.keys(given).length !== 1) {
         throw new MokvError('USAGE', 'the time must be { timeMs } or { agoMs }');
       }
-      const keys = { range: rangeField(validateRange(range)) };
-      return findRevisionAt(time, (fields) =>
-        this.#calls.unary(
-          keysService.revisionAt,
-          { ...keys, ...fields },
-          callKinds.leaderQuery,
-          call,
-        ),
-      );
+      const request = { range: rangeField(validateRange(range)), ...time, nowMs: unixTimeMs() };
+      const kind = callKinds.leaderQuery;
+      const found = await this.#calls.unary(keysService.revisionAt, request, kind, call);
+      if (!found.unambiguous) throw unsupportedServerError();
+      // Don't return revision 0, which reads interpret as the latest revision.
+      if (found.revision === 0)
+        throw new MokvError('NOT_FOUND', 'no revision exists at or before the specified time');
+      return found.revision;
     });
   }
 
@@ -276,8 +273,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       const request = { leaseId: call.leaseId ?? 0, limit: toWireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
       const { leases } = await this.#nodeCalls.unary(keysService.leases, request, kind, call);
-      // Also apply the limit here, because servers of release 0.1 ignore it.
-      return leases.slice(0, request.limit || undefined).map(toLeaseInfo);
+      return leases.map(toLeaseInfo);
     });
   }
 

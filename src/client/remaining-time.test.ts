@@ -1,6 +1,6 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
-import { toItem, toLeaseInfo } from './keys/kv-messages.ts';
+import { toItem } from './keys/kv-messages.ts';
 
 // This cluster's clock is frozen at a time far from the local clock.
 const context = clusterForEachTest(1);
@@ -41,10 +41,7 @@ describe('the remaining TTL', () => {
     expect(await client.leases()).toMatchObject([{ remainingMs: 4500 }, { remainingMs: 8500 }]);
   });
 
-  it('uses the local clock if the server does not report it', () => {
-    using _now = vi.spyOn(Date, 'now').mockReturnValue(10_000);
-    expect(toItem({ expiresAtMs: 12_000 }).remainingMs).toBe(2000);
-    expect(toItem({ expiresAtMs: 9000 }).remainingMs).toBe(0);
-    expect(toLeaseInfo({ expiresAtMs: 99_000, ttlMs: 5000 }).remainingMs).toBe(5000);
+  it('is required, so that an expiring key never appears to be permanent', () => {
+    expect(() => toItem({ expiresAtMs: 12_000 })).toThrow('an older mokv');
   });
 });

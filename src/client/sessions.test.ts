@@ -14,14 +14,14 @@ describe('sessions', () => {
     });
   });
 
-  it('gives a hint if the leader does not support the method', async () => {
+  it('explains that the server does not support the method', async () => {
     context.server(0).behavior = (method) =>
       method === 'sessions'
         ? new MokvError('UNIMPLEMENTED', 'the server has no such method')
         : 'respond';
     await expect(context.client().sessions()).rejects.toMatchObject({
       code: 'UNIMPLEMENTED',
-      message: "the leader's version does not support listing sessions",
+      message: expect.stringContaining('it runs Go mökv or an older mokv'),
     });
   });
 });

@@ -22,7 +22,7 @@ const limits = {
   connectMs: 300,
   /**
    * Used instead of `connectMs` when a previously reachable leader is lost. The wait is longer because an election may
-   * be in progress, and because servers of release 0.1 cannot forward writes.
+   * be in progress, and because Go mökv servers cannot forward writes.
    */
   electionMs: 3000,
 } as const;

@@ -60,7 +60,7 @@ function backdateMsFor(validityMs: number): number {
 /** Returns the requested lifetime, given the length of a certificate's validity period. */
 export function withoutBackdating(spanMs: number): number {
   const { longMs, shortMs } = backdating;
-  // All certificates from 0.3 and earlier are backdated by five minutes.
+  // Certificates that 0.3 and earlier issued are all backdated by five minutes, and may still be in use.
   const backdateMs = spanMs % longMs === shortMs ? shortMs : backdateMsFor(spanMs - longMs);
   return spanMs > backdateMs ? spanMs - backdateMs : spanMs;
 }

@@ -8,7 +8,7 @@ export const version: string = packageJson.version;
 /** The build's commit, such as `1af3074` or `1af3074-dirty`. Empty when running from source. */
 export const commit: string = typeof BUILD_COMMIT === 'string' ? BUILD_COMMIT : '';
 
-/** The build that a node reports. Nodes of 0.2 and earlier report no commit. */
+/** The build that a node reports. A node that runs from source has no commit. */
 export interface Build {
   readonly version: string;
   readonly commit?: string | null;

@@ -78,10 +78,7 @@ async function elect(
   return options.observe ? observeLeaders(run, name) : lead(run, name, candidate);
 }
 
-/**
- * Separates the value from the program after `--`. As in 0.3 and earlier, a single word after `--` is the value,
- * which may start with a dash.
- */
+/** Separates the value from the program after `--`. A single word there is the value, which may start with a dash. */
 function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
   const { value = '', words } = given;
   const afterDashes = run.parsed?.literals?.length ?? 0;

@@ -147,7 +147,7 @@ function parseEtcdUser(user: string, password: string | undefined): EtcdAccess['
 /** Uses a dry run to check that the user is allowed to restore and that the cluster can preserve all of etcd's data. */
 async function checkTarget({ cluster, call }: Target): Promise<void> {
   const trial = await cluster.restoreSnapshot({ read: emptyBackup }, { ...call, dryRun: true });
-  // Members of 0.2 and earlier cannot restore key versions.
+  // Restoring key versions needs cluster version 6.
   if (trial.keepsVersions) return;
   throw new MokvError('CONDITION_FAILED', 'not all cluster members support importing etcd data', {
     hint: "nothing was changed; all members must be up and running this version of mokv, without hold-version (see 'mokv member list')",

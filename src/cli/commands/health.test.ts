@@ -36,14 +36,7 @@ it('reports that each endpoint is ready', async () => {
 });
 
 it.each([
-  [{ ready: false, drained: true }, 'it is drained'],
-  [{ ready: false, leaderId: '' }, 'it knows no leader'],
-  [{ ready: false, behind: true, lagMs: 9000 }, 'it is behind its leader'],
-  [{ ready: false }, 'it is replaying its log'],
-  [
-    { ready: false, alarms: [{ kind: 'contents-differ', subject: 'n1' }] },
-    'it has diverged: its data differs from the majority',
-  ],
+  [{ ready: false, notReadyReason: 'no-leader' }, 'it has no leader'],
   [{ ready: false, notReadyReason: 'stopping' }, 'it is stopping'],
   [{ ready: false, notReadyReason: 'of-a-later-release' }, 'it is in an unknown state'],
 ])('exits 8 for %j', async (status, problem) => {

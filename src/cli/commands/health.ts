@@ -175,9 +175,7 @@ function toNodeHealth(
   }
   const { nodeId, ready, drained, role } = status;
   const reason = ready ? null : ownState(status);
-  // Keep the no-leader wording of 0.4 and earlier, because scripts may match on it.
-  const problem =
-    reason === 'no-leader' ? 'it knows no leader' : reason && describeState('it', reason);
+  const problem = reason && describeState('it', reason);
   return { id: nodeId, addr, live: true, ready, drained, role, problem, reason };
 }
 

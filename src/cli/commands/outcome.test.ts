@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runAgainst } from '../../../test/support/cli/command-node.ts';
 import type { mokv } from '../../api/gen/messages.js';
-import { toOutcome } from '../../client/keys/kv-messages.ts';
 import { startNode } from '../../node/embed.ts';
 
 type Kind = Exclude<keyof mokv.v1.IOperationResult, 'get' | 'kind' | `$${string}`>;
@@ -61,8 +60,4 @@ it('reports every kind of write, also after a snapshot and a restart', async () 
   await node.stop();
   node = await startNode({ dataDir });
   await check();
-});
-
-it('reports a lease operation as applied if an older server sends no result', () => {
-  expect(toOutcome({ known: true })).toMatchObject({ result: { type: 'set' } });
 });

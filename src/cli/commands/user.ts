@@ -111,10 +111,10 @@ async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
     );
 }
 
-/** Warns even with --quiet: in release 0.3, adding a removed user again made its certificates work again. */
+/** Warns even with --quiet, because the caller may expect a removed user's certificates to work again. */
 async function warnIfRevoked(run: Run, name: string): Promise<void> {
   const list = await orFailure(withClient(run, ({ access }, call) => access.listRevocations(call)));
-  // The user has been added, and older servers revoke nothing.
+  // The user has been added, so a failure must not fail the command.
   if (list instanceof MokvError) return;
   const revokedMs = list.revocations.find(
     ({ user, serial }) => user === name && !serial,

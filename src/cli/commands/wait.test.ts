@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 beforeEach(async () => {
   server = await new FakeServer({ home }).start();
-  server.status = { nodeId: 'n1', role: 'candidate', term: 1 };
+  server.status = { nodeId: 'n1', role: 'candidate', term: 1, notReadyReason: 'no-leader' };
 });
 
 afterEach(() => server.stop());

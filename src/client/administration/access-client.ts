@@ -11,7 +11,6 @@ import {
 } from '../../shared/formats/check-fields.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
-import { explainUnsupported, type Feature } from '../legacy-servers.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 
@@ -90,12 +89,7 @@ export class AccessClient {
     question: { readonly user: string; readonly action: string; readonly object: string },
     options: NodeCallOptions = {},
   ): Promise<mokv.v1.ExplainResponse> {
-    return this.#calls.unary(
-      accessService.explain,
-      withLegacyAction(question),
-      callKinds.query,
-      options,
-    );
+    return this.#calls.unary(accessService.explain, question, callKinds.query, options);
   }
 
   /** Lists the users who are allowed to perform an action. */
@@ -111,12 +105,7 @@ export class AccessClient {
    * prefix such as `hr/`, who has access to only part of it.
    */
   whoCanAndWhy(question: Rule, options: NodeCallOptions = {}): Promise<mokv.v1.WhoCanResponse> {
-    return this.#calls.unary(
-      accessService.whoCan,
-      withLegacyAction(question),
-      callKinds.query,
-      options,
-    );
+    return this.#calls.unary(accessService.whoCan, question, callKinds.query, options);
   }
 
   getPolicy(options: NodeCallOptions = {}): Promise<mokv.v1.GetPolicyResponse> {
@@ -130,10 +119,7 @@ export class AccessClient {
   setPolicy(
     change: {
       readonly policy: string;
-      /**
-       * New contents for the access control model file. Nodes of release 0.1 ignore this field, in which case
-       * `modelTaken` is false in the response.
-       */
+      /** New contents for the access control model file. */
       readonly model?: string | undefined;
       readonly validateOnly?: boolean;
       readonly expectedDigest?: string;
@@ -170,15 +156,11 @@ export class AccessClient {
       addrs: isNames,
       replaces: isText,
     });
-    return this.#calls
-      .unary(invitationService.create, invitation, callKinds.leaderChange, options)
-      .catch(rethrowIfUnsupported('invitations'));
+    return this.#calls.unary(invitationService.create, invitation, callKinds.leaderChange, options);
   }
 
   listInvitations(options: CallOptions = {}): Promise<mokv.v1.ListInvitationsResponse> {
-    return this.#calls
-      .unary(invitationService.list, {}, callKinds.leaderQuery, options)
-      .catch(rethrowIfUnsupported('invitations'));
+    return this.#calls.unary(invitationService.list, {}, callKinds.leaderQuery, options);
   }
 
   async revokeInvitation(
@@ -186,9 +168,7 @@ export class AccessClient {
     options: CallOptions = {},
   ): Promise<mokv.v1.InvitationResponse> {
     if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
-    return this.#calls
-      .unary(invitationService.revoke, { id }, callKinds.leaderChange, options)
-      .catch(rethrowIfUnsupported('invitations'));
+    return this.#calls.unary(invitationService.revoke, { id }, callKinds.leaderChange, options);
   }
 
   /** Returns a managed node's view of the latest CA rotation. */
@@ -219,9 +199,7 @@ export class AccessClient {
 
   /** Lists the cluster's users and roles. */
   listSubjects(options: NodeCallOptions = {}): Promise<mokv.v1.ListSubjectsResponse> {
-    return this.#calls
-      .unary(accessService.listSubjects, {}, callKinds.leaderQuery, options)
-      .catch(rethrowIfUnsupported('subjects'));
+    return this.#calls.unary(accessService.listSubjects, {}, callKinds.leaderQuery, options);
   }
 
   async changeSubject(
@@ -229,9 +207,7 @@ export class AccessClient {
     options: CallOptions = {},
   ): Promise<mokv.v1.SubjectResponse> {
     checkFields('the change', change, changeChecks);
-    return this.#calls
-      .unary(accessService.changeSubject, change, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported('subjects'));
+    return this.#calls.unary(accessService.changeSubject, change, callKinds.subjectChange, options);
   }
 
   /**
@@ -270,11 +246,10 @@ export class AccessClient {
   ): Promise<mokv.v1.SubjectResponse> {
     const checks = { name: isText, isRole: isBoolean, keepCertificates: isBoolean };
     checkFields('the subject', subject, checks);
-    const keeps = subject.keepCertificates;
-    const method = accessService[keeps ? 'removeSubjectKeepingCertificates' : 'removeSubject'];
-    return this.#calls
-      .unary(method, subject, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported(keeps ? 'keepCertificates' : 'subjects'));
+    const method = subject.keepCertificates
+      ? accessService.removeSubjectKeepingCertificates
+      : accessService.removeSubject;
+    return this.#calls.unary(method, subject, callKinds.subjectChange, options);
   }
 
   /**
@@ -287,9 +262,7 @@ export class AccessClient {
   ): Promise<mokv.v1.SetTokenAuthResponse> {
     checkFields('the change', change, { enabled: isBoolean, force: isBoolean });
     if (change.enabled === undefined) throw mustBe('enabled', 'true or false', undefined);
-    return this.#calls
-      .unary(accessService.setTokenAuth, change, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported('tokenSwitch'));
+    return this.#calls.unary(accessService.setTokenAuth, change, callKinds.subjectChange, options);
   }
 
   /**
@@ -303,9 +276,7 @@ export class AccessClient {
     checkFields('the token', token, { user: isText, ttlMs: isWholeNumber, note: isText });
     if (token.ttlMs === undefined)
       throw mustBe('ttlMs', 'a whole number (0 for no expiry)', undefined);
-    return this.#calls
-      .unary(accessService.createToken, token, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported('subjects'));
+    return this.#calls.unary(accessService.createToken, token, callKinds.subjectChange, options);
   }
 
   /** Atomically revokes client certificates on every node. */
@@ -313,39 +284,22 @@ export class AccessClient {
     request: mokv.v1.IRevokeCertificatesRequest,
     options: CallOptions = {},
   ): Promise<mokv.v1.RevokeCertificatesResponse> {
-    return this.#calls
-      .unary(accessService.revokeCertificates, request, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported('revocation'));
+    return this.#calls.unary(
+      accessService.revokeCertificates,
+      request,
+      callKinds.subjectChange,
+      options,
+    );
   }
 
   listRevocations(options: NodeCallOptions = {}): Promise<mokv.v1.ListRevocationsResponse> {
-    return this.#calls
-      .unary(accessService.listRevocations, {}, callKinds.leaderQuery, options)
-      .catch(rethrowIfUnsupported('revocation'));
+    return this.#calls.unary(accessService.listRevocations, {}, callKinds.leaderQuery, options);
   }
 
   /** Revokes a token by ID. Also accepts a full token, in which case only its ID is sent. */
   async revokeToken(id: string, options: CallOptions = {}): Promise<mokv.v1.TokenResponse> {
     if (typeof id !== 'string') throw mustBe('the ID', 'a string', id);
     const request = { id: /mokv_([^_]*)_/.exec(id)?.[1] ?? id };
-    return this.#calls
-      .unary(accessService.revokeToken, request, callKinds.subjectChange, options)
-      .catch(rethrowIfUnsupported('subjects'));
+    return this.#calls.unary(accessService.revokeToken, request, callKinds.subjectChange, options);
   }
-}
-
-function rethrowIfUnsupported(feature: Feature): (error: unknown) => never {
-  return (error) => {
-    throw explainUnsupported(error, feature);
-  };
-}
-
-const legacyActions = new Map([
-  ['read', 'consume'],
-  ['write', 'produce'],
-]);
-
-/** Translates `read` and `write` to `consume` and `produce`, the only names that servers of 0.2 and earlier accept. */
-function withLegacyAction<Question extends Rule>(question: Question): Question {
-  return { ...question, action: legacyActions.get(question.action) ?? question.action };
 }

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
-import { absentMember, clusterVersionError } from '../../shared/cluster/leader-errors.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { absentMember } from '../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { remainingMs, withSharedDeadline } from '../connection/call-limits.ts';
@@ -110,10 +110,7 @@ export class ClusterClient {
     throw wrapError(noLeaderError(ofLeader), { hint: 'retry in a second' });
   }
 
-  /**
-   * Fetches a member's status through the leader. Resolves with undefined if the leader cannot get it or a node does
-   * not support relaying (0.3 and earlier).
-   */
+  /** Fetches a member's status through the leader. Resolves with undefined if the leader cannot get it. */
   async relayedStatus(id: string, call: CallOptions): Promise<Status | undefined> {
     const status = await this.#status({ ofMember: id }, call);
     return status.nodeId === id ? status : undefined;
@@ -303,11 +300,7 @@ export class ClusterClient {
       isLast: ({ digest }: mokv.v1.IRestoreSnapshotRequest) => !dryRun && Boolean(digest),
     };
     const method = clusterService.restoreSnapshot;
-    return this.#calls.upload(method, upload, call, limits.restoreMs).catch((error: unknown) => {
-      // Servers of 0.2 and earlier do not support `startWithUsers`, and fail with this message.
-      const isOld = withUsers && messageOf(error).includes('it does not begin with its start');
-      throw isOld ? clusterVersionError('users and roles', []) : error;
-    });
+    return this.#calls.upload(method, upload, call, limits.restoreMs);
   }
 
   /**

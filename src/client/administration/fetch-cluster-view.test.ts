@@ -11,7 +11,7 @@ async function* noEvents() {}
 
 it.each([
   ['relays its status', async (id: string) => view.nodes.get(id), 60_000, 'replaying'],
-  ['is too old to relay it', async () => undefined, 60_000, 'healthy'],
+  ['cannot relay it', async () => undefined, 60_000, 'healthy'],
   ['gets no response either', timeOut, 60_000, 'unreachable'],
   ['has too little time to get a response', timeOut, 700, 'healthy'],
 ])(
@@ -82,4 +82,11 @@ it('retries a slow member that already answered through a load balancer', async 
     { timeoutMs: 60_000 },
   );
   expect(unreachableFromClient(gathered)).toEqual([]);
+});
+
+it('rejects a release that reports no member states', async () => {
+  const status = async () => viewOf({ status: { clusterVersionMax: null } }).status;
+  const others = { leaderStatus: timeOut, statusAt: timeOut, relayedStatus: timeOut };
+  const client = { cluster: { status, events: noEvents, ...others }, gossip: { members: timeOut } };
+  await expect(fetchClusterView(client, {})).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
 });

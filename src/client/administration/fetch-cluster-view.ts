@@ -18,6 +18,7 @@ import {
 } from '../health/rapid-elections.ts';
 import { stateAtLeader } from '../health/states.ts';
 import type { CallOptions } from '../kv-api.ts';
+import { unsupportedServerError } from '../unsupported-server.ts';
 
 /** Base timeouts, scaled by the cluster's election timeout. */
 const limits = {
@@ -59,6 +60,8 @@ export async function fetchClusterView(
   };
   const startedMs = unixTimeMs();
   const first = record(await cluster.status(call), startedMs);
+  // Such a node reports no member states, so a healthy cluster would appear to have lost its quorum.
+  if (first.clusterVersionMax == null) throw unsupportedServerError();
   const { perfDeadline = Number.POSITIVE_INFINITY, signal } = call;
   /**
    * Returns the deadline and signal for one request. The timeout is `ms` scaled by the election timeout, and is capped

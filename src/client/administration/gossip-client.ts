@@ -1,18 +1,10 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { gossipService } from '../../api/services.ts';
-import type { AttemptControl } from '../connection/call-limits.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 
 export type KeyOperation = 'list' | 'install' | 'use' | 'remove';
-
-interface GossipCall extends CallOptions {
-  /** @deprecated Has no effect. Declared by 0.5 and earlier. */
-  readonly waitMs?: number | undefined;
-  /** @deprecated Has no effect. Declared by 0.5 and earlier. */
-  readonly control?: AttemptControl | undefined;
-}
 
 /** Inspects and manages the gossip pool through the first endpoint that responds. */
 export class GossipClient {
@@ -22,7 +14,7 @@ export class GossipClient {
     this.#calls = calls;
   }
 
-  async members(call: GossipCall): Promise<mokv.v1.MembersResponse> {
+  async members(call: CallOptions): Promise<mokv.v1.MembersResponse> {
     return await this.#calls.unary(gossipService.members, {}, callKinds.query, call);
   }
 
@@ -30,18 +22,18 @@ export class GossipClient {
    * Estimates the round-trip time between two members. An empty name means the node that handles the call. Rejects with
    * UNAVAILABLE until an estimate is available.
    */
-  async rttMs(from: string, to: string, call: GossipCall): Promise<number> {
+  async rttMs(from: string, to: string, call: CallOptions): Promise<number> {
     const request = { from, to };
     const { rttMs } = await this.#calls.unary(gossipService.rtt, request, callKinds.query, call);
     return rttMs;
   }
 
   /** Yields new gossip events as they occur. Breaking out of the loop cancels the call. */
-  events(call: GossipCall): AsyncGenerator<mokv.v1.PoolEvent, void, void> {
+  events(call: CallOptions): AsyncGenerator<mokv.v1.PoolEvent, void, void> {
     return this.#calls.stream(gossipService.events, {}, call);
   }
 
-  async join(addrs: string[], call: GossipCall): Promise<readonly mokv.v1.IJoinResult[]> {
+  async join(addrs: string[], call: CallOptions): Promise<readonly mokv.v1.IJoinResult[]> {
     const request = { addrs };
     const { results } = await this.#calls.unary(
       gossipService.join,
@@ -52,7 +44,7 @@ export class GossipClient {
     return results;
   }
 
-  async forceLeave(name: string, prune: boolean, call: GossipCall): Promise<void> {
+  async forceLeave(name: string, prune: boolean, call: CallOptions): Promise<void> {
     await this.#calls.unary(gossipService.forceLeave, { name, prune }, callKinds.change, call);
   }
 
@@ -63,7 +55,7 @@ export class GossipClient {
   async keys(
     operation: KeyOperation,
     key: Uint8Array,
-    call: GossipCall,
+    call: CallOptions,
   ): Promise<readonly mokv.v1.IKeyAnswer[]> {
     return (await this.keysWithDetails(operation, key, call)).answers;
   }
@@ -72,13 +64,13 @@ export class GossipClient {
   keysWithDetails(
     operation: KeyOperation,
     key: Uint8Array,
-    call: GossipCall,
+    call: CallOptions,
   ): Promise<mokv.v1.KeysResponse> {
     const kind = operation === 'list' ? callKinds.query : callKinds.change;
     return this.#calls.unary(gossipService.keys, { operation, key }, kind, call);
   }
 
-  async sendEvent(name: string, payload: Uint8Array, call: GossipCall): Promise<void> {
+  async sendEvent(name: string, payload: Uint8Array, call: CallOptions): Promise<void> {
     const request = { name, payload };
     await this.#calls.unary(gossipService.sendEvent, request, callKinds.change, call);
   }
@@ -90,7 +82,7 @@ export class GossipClient {
   query(
     name: string,
     payload: Uint8Array,
-    call: GossipCall,
+    call: CallOptions,
   ): AsyncGenerator<mokv.v1.QueryAnswer, void, void> {
     return this.#calls.stream(gossipService.query, { name, payload }, call);
   }
@@ -99,7 +91,7 @@ export class GossipClient {
    * Makes the node at the client's endpoint leave the gossip pool and the cluster, then shut down. Rejects with USAGE
    * if more than one endpoint is configured.
    */
-  async leave(call: GossipCall): Promise<void> {
+  async leave(call: CallOptions): Promise<void> {
     const options = { ...call, at: this.#calls.only };
     await this.#calls.unary(gossipService.leave, {}, callKinds.change, options);
   }

@@ -62,9 +62,8 @@ export class Http2Session {
   /** The `performance.now()` time at which the connection attempt started. */
   readonly startedMs = performance.now();
   /**
-   * Whether calls on this session ask the server to forward them to the leader. Nodes of release 0.2 do not check the
-   * cluster ID of calls that request forwarding, so this is set only after the server has accepted the ID on an earlier
-   * call. Tracked per session, because the next session may reach a different server.
+   * Whether calls on this session ask the server to forward them to the leader. Set after the server has responded with
+   * NOT_LEADER. Tracked per session, because the next session may reach a different server.
    */
   forwards = false;
   /** Whether the session was abandoned because the server stopped responding. */

@@ -14,9 +14,9 @@ export interface Members {
 export const membersFilePattern = /^members-[0-9a-f]{16}\.json$/;
 
 /**
- * Returns the file in which a context remembers its members. It is separate from the contexts file, because clients of
- * 0.4 and earlier reject unknown fields there. The name depends on the endpoints and the pinned ID, so a context keeps
- * its members when it is renamed or gets new credentials, but not when it is pointed at another cluster.
+ * Returns the file in which a context remembers its members. It is separate from the contexts file, which rejects
+ * unknown fields. The name depends on the endpoints and the pinned ID, so a context keeps its members when it is
+ * renamed or gets new credentials, but not when it is pointed at another cluster.
  */
 export function membersPath(contextsPath: string, { endpoints, cluster }: SavedContext): string {
   const hash = createHash('sha256').update(`${endpoints} ${cluster}`).digest('hex');

@@ -47,11 +47,7 @@ const isNonEmpty: Check = (value) => {
   return hasSecret(value) ? 'a name, not the secret itself' : undefined;
 };
 
-/**
- * File suffix that marks a context's `cert` path as a token file. `mokv context import` stores token paths this way
- * because clients of 0.2 and earlier reject the whole contexts file if it has an unknown field such as `tokenFile`.
- * With the path in `cert`, they fail only in that context, and do not fall back to the default certificate.
- */
+/** File suffix that marks a context's `cert` path as a token file. Stored contexts have token paths in this form. */
 export const tokenSuffix = '.token';
 
 // Validators for a context's fields. They avoid zod, because every command reads the contexts file and using zod would

@@ -10,16 +10,11 @@ export interface ActiveCertificate extends Validity {
   readonly isManaged: boolean;
 }
 
-type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
-
-/** Returns a node's active certificates, sorted by expiry. Release 0.1 reports only the server certificate. */
+/** Returns a node's active certificates, sorted by expiry. */
 export function activeCertificates({
   certificates,
-  certificateExpiryMs,
-}: Reported): ActiveCertificate[] {
-  const older = certificateExpiryMs ? [{ use: 'server', expiryMs: certificateExpiryMs }] : [];
-  const reported: readonly mokv.v1.ICertificateInfo[] = certificates?.length ? certificates : older;
-  return reported
+}: Pick<mokv.v1.IStatusResponse, 'certificates'>): ActiveCertificate[] {
+  return (certificates ?? [])
     .map(({ use, subject, validFromMs, expiryMs, managed }) => ({
       use: use ?? '',
       subject: subject ?? '',

@@ -221,7 +221,7 @@ const table: readonly (readonly [
       status: {
         ...status,
         servers: [server(1), server(2), server(3), server(4, false)],
-        peers: [peer(2), peer(3), peer(4, { matchIndex: 100 })],
+        peers: [peer(2), peer(3), peer(4, { matchIndex: 100, behind: true })],
       },
       pool: { ...pool, members: [...pool.members, member(4)] },
       nodes: { ...nodes, n4: node(4) },

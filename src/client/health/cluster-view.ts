@@ -27,7 +27,7 @@ export interface ClusterView {
   readonly nodes: ReadonlyMap<string, mokv.v1.StatusResponse>;
   /** When the reports were collected, in Unix milliseconds. */
   readonly now: number;
-  /** Clock offsets by node name. Nodes of 0.3 and earlier do not report their clocks. */
+  /** Clock offsets by node name. */
   readonly clocks?: ReadonlyMap<string, ClockOffset>;
   /** Errors from querying nodes directly, by node name. `nodes` may still have a status that the leader relayed. */
   readonly failures?: ReadonlyMap<string, MokvError>;

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Quorum } from '../../shared/cluster/member-state.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { MemberDetails } from './members.ts';
+import type { MemberRecord } from './members.ts';
 
 /** Worst first. A notice does not make the cluster unhealthy. */
 export const severities = ['critical', 'warning', 'notice'] as const;
@@ -45,7 +45,7 @@ export interface Observations extends ClusterView {
 
 /** The input to a health rule. */
 export interface HealthContext extends Observations {
-  readonly members: readonly MemberDetails[];
+  readonly members: readonly MemberRecord[];
   readonly quorum: Quorum;
 }
 

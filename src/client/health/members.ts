@@ -4,14 +4,9 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
 import { keyMismatch } from './gossip-keys.ts';
-import { stateAtLeader, stateOf } from './states.ts';
+import { stateOf } from './states.ts';
 
-/**
- * A cluster member, as reported by Raft, gossip and the node itself. Unavailable fields are null.
- *
- * `behind`, `commit` and `state` are always present. They are optional and untyped because code for older releases
- * builds records without them, while code for newer ones reads them without checking for undefined.
- */
+/** A cluster member, as reported by Raft, gossip and the node itself. Unavailable fields are null. */
 export interface MemberRecord {
   readonly id: string;
   /** The member's Raft role, or null if it is not in the Raft configuration. */
@@ -27,9 +22,8 @@ export interface MemberRecord {
   readonly applied_index: number | null;
   /** The number of committed entries that the member has not replicated yet. */
   readonly lag: number | null;
-  /** `boolean | null`: whether the member lags by more than a few seconds. Null unless the leader reported it. */
-  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.2 and earlier
-  readonly behind?: any;
+  /** Whether the member lags by more than a few seconds. Null unless the leader reported it. */
+  readonly behind: boolean | null;
   /**
    * Milliseconds since the member last responded to the leader. Null for the leader and for members that never
    * responded.
@@ -38,9 +32,7 @@ export interface MemberRecord {
   /** Round-trip time from the node that provided the gossip member list. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
-  /** `string | null` */
-  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.2 and earlier
-  readonly commit?: any;
+  readonly commit: string | null;
   readonly certificate_expiry_ms: number | null;
   /** Whether the member has a leader and is neither behind nor drained. */
   readonly ready: boolean | null;
@@ -52,28 +44,17 @@ export interface MemberRecord {
    * no problem.
    */
   readonly problem: string | null;
-  /** A `MemberState`: `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
-  // biome-ignore lint/suspicious/noExplicitAny: missing in release 0.3 and earlier
-  readonly state?: any;
+  /** `unknown` for a node that is not in the Raft configuration. Later releases may add states. */
+  readonly state: MemberState;
   /** Set for an invited non-voter that is promoted automatically once the cluster can have three voters. */
   readonly awaits_promotion?: true;
-}
-
-/** The name of `MemberRecord` in code for release 0.4. */
-export interface ReportedMember extends MemberRecord {}
-
-/** A `MemberRecord` with exact types, for use within mokv. */
-export interface MemberDetails extends MemberRecord {
-  readonly behind: boolean | null;
-  readonly commit: string | null;
-  readonly state: MemberState;
 }
 
 /**
  * Lists the nodes in the Raft configuration or the gossip pool. Nodes that left the pool are included only if they are
  * still in the configuration.
  */
-export function memberRecords(view: ClusterView): MemberDetails[] {
+export function memberRecords(view: ClusterView): MemberRecord[] {
   const { status, pool } = view;
   const isServer = (name: unknown) => status.servers.some(({ id }) => id === name);
   const nonMembers = (pool?.members ?? []).filter(
@@ -83,7 +64,7 @@ export function memberRecords(view: ClusterView): MemberDetails[] {
   return ids.map((id) => buildMemberRecord(view, id ?? ''));
 }
 
-function buildMemberRecord(view: ClusterView, id: string): MemberDetails {
+function buildMemberRecord(view: ClusterView, id: string): MemberRecord {
   const { status, pool, nodes } = view;
   const server = status.servers.find((one) => one.id === id);
   const member = pool?.members.find(({ name }) => name === id);
@@ -138,13 +119,13 @@ function progressOf(status: mokv.v1.StatusResponse, id: string, state: MemberSta
   return {
     match_index: match,
     lag: match === null ? null : Math.max(status.commitIndex - match, 0),
-    behind: peer ? (peer.behind ?? (stateAtLeader(status, id) === 'behind' || null)) : null,
+    behind: peer?.behind ?? null,
     contact_ms: peer?.lastContactMs ?? null,
   };
 }
 
 /** Maps a member's state to its `problem` value. Scripts match on these strings. */
-function findProblem(view: ClusterView, member: Omit<MemberDetails, 'problem'>): string | null {
+function findProblem(view: ClusterView, member: Omit<MemberRecord, 'problem'>): string | null {
   const { id, raft, state, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
   if (state === 'partitioned') return 'unreachable';

@@ -37,11 +37,6 @@ describe('findRapidElections', () => {
   ])('ignores %s', (_, events, nowMs) => {
     expect(findRapidElections(events, nowMs)).toBeUndefined();
   });
-
-  it('reads the events of 0.3 and earlier, which have no code', () => {
-    const events = electionsIn(terms).map((event) => Object.assign(event, { fields: {} }));
-    expect(findRapidElections(events, now)).toMatchObject({ count: 6, leaders: ['n1', 'n2'] });
-  });
 });
 
 describe('during rapid elections', () => {
@@ -80,13 +75,11 @@ describe('during rapid elections', () => {
     ]);
   });
 
-  it('names the drained nodes, and advises undraining those that won', () => {
+  it('names the drained nodes', () => {
     const drained = { ...current, drained: true };
     expect(
       problemsOf({ nodes: { ...nodes, n2: node(2, drained), n3: node(3, drained) } }),
-    ).toMatchObject([
-      { evidence: expect.stringContaining('; drained: n2, n3'), fix: 'mokv node undrain n2' },
-    ]);
+    ).toMatchObject([{ evidence: expect.stringContaining('; drained: n2, n3') }]);
   });
 
   it.each([

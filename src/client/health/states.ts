@@ -1,16 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
-import {
-  isMemberState,
-  type MemberState,
-  meetsLevel,
-  peerState,
-} from '../../shared/cluster/member-state.ts';
+import { isMemberState, type MemberState, meetsLevel } from '../../shared/cluster/member-state.ts';
 import { type ClusterView, hasRecentContact, isLeaderUnreachable } from './cluster-view.ts';
-
-const limits = {
-  /** Leaders of 0.2 and earlier do not report `behind`, so a member is behind if it lags by more entries than this. */
-  lagEntries: 1000,
-} as const;
 
 type Status = mokv.v1.StatusResponse;
 
@@ -54,34 +44,18 @@ function worseOf(reported: MemberState, own: MemberState): MemberState {
   return reported === 'healthy' || !meetsLevel('healthy', own) ? own : reported;
 }
 
-/**
- * Returns a member's state as seen by the leader. Derives it from peer progress if the reported state is missing
- * (0.3 and earlier) or unrecognized.
- */
+/** Returns a member's state as seen by the leader. A later release may report states that this one does not know. */
 export function stateAtLeader(status: Status, id: string): MemberState {
-  const state = status.servers.find((server) => server.id === id)?.state ?? '';
-  if (isMemberState(state)) return state;
-  if (id === status.leaderId) return status.behind ? 'behind' : 'healthy';
-  const peer = status.peers.find((one) => one.id === id);
-  if (peer === undefined) return 'unknown';
-  return peerState({
-    state: peer.state ?? '',
-    lastContactMs: peer.lastContactMs ?? undefined,
-    acceptsHeartbeats: !peer.withholdsVote,
-    isCurrent: !(peer.behind ?? status.commitIndex - (peer.matchIndex ?? 0) > limits.lagEntries),
-  });
+  return toState(status.servers.find((server) => server.id === id)?.state ?? '');
 }
 
-/** Returns `healthy` or the reason that the node is not ready. For 0.3 and earlier, infers it from other fields. */
-export function ownState(node: Status): MemberState {
-  const { ready, notReadyReason, nodeId, alarms, leaderId, behind, lagMs, drained } = node;
-  if (ready) return 'healthy';
-  if (notReadyReason) return isMemberState(notReadyReason) ? notReadyReason : 'unknown';
-  if (alarms.some(({ kind, subject }) => kind === 'contents-differ' && subject === nodeId))
-    return 'diverged';
-  if (leaderId === '') return 'no-leader';
-  if (behind) return lagMs == null ? 'replaying' : 'behind';
-  return drained ? 'drained' : 'replaying';
+/** Returns `healthy` or the reason that the node is not ready. */
+export function ownState({ ready, notReadyReason }: Status): MemberState {
+  return ready ? 'healthy' : toState(notReadyReason ?? '');
+}
+
+function toState(reported: string): MemberState {
+  return isMemberState(reported) ? reported : 'unknown';
 }
 
 const descriptions: Record<MemberState, string> = {

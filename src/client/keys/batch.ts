@@ -6,7 +6,6 @@ import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId } from '../kv-api.ts';
-import { explainUnsupported } from '../legacy-servers.ts';
 import { canResume, toCallError, toWriteError, toWriteFailure } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
@@ -158,8 +157,7 @@ class BatchPart implements SentWrite {
     }
     const next = this.#writes.handleFailure(this, failure);
     this.next = next;
-    if (next !== 'without id' && !canResume(next))
-      this.#end({ failure: toFailure(explainUnsupported(next, 'increment')) });
+    if (next !== 'without id' && !canResume(next)) this.#end({ failure: toFailure(next) });
   }
 
   /** Finalizes the result once retries have stopped. `last` is the error that failed the call. */

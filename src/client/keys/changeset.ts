@@ -5,8 +5,8 @@ import type { KvClient } from '../kv-client.ts';
 
 /**
  * Returns call options that group a command's revisions into a changeset, so `mokv revert` can undo them together.
- * Returns `call` unchanged if the server has no changesets (0.3 and earlier) or denies permission. A denial is ignored
- * because the caller's write will fail with a more specific error.
+ * Returns `call` unchanged if the server runs Go mökv, which has no changesets, or denies permission. A denial is
+ * ignored because the caller's write will fail with a more specific error.
  */
 export async function inChangeset(
   client: KvClient,

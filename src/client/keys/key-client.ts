@@ -126,10 +126,7 @@ export class KeyClient {
     return keyCall('touch', key, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isDuration);
       const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
-      const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
-      // Servers of release 0.1 omit the remaining TTL. Default to the full TTL, which is accurate right after the write
-      // and is unaffected by clock skew.
-      return toTouchResult({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
+      return toTouchResult((await this.#run({ key, operation, options: call })).touch ?? {});
     });
   }
 
@@ -155,10 +152,7 @@ export class KeyClient {
   }
 
   /** Reads one page of a range, with at most `limit` entries. */
-  range<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: RangeOptions = {},
-  ): Promise<RangeResult> {
+  range(range: KeyRange, options: RangeOptions = {}): Promise<RangeResult> {
     return clientCall({ method: 'range', key: range?.prefix }, options, async (call) =>
       readRange(this.#calls, validateRange(range), call),
     );
@@ -168,18 +162,15 @@ export class KeyClient {
    * Iterates over a range at a single revision, yielding up to `limit` entries. The loop may pause for any length of
    * time, which does not count toward `timeoutMs`. Rejects with COMPACTED if the revision is gone after a long pause.
    */
-  rangeAll<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: RangeOptions = {},
-  ): AsyncGenerator<RangeEntry, void, void> {
+  rangeAll(range: KeyRange, options: RangeOptions = {}): AsyncGenerator<RangeEntry, void, void> {
     const bounds = validateRange(range);
     const call = validateOptions('rangeAll', options);
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
   /** Counts the keys in a range. */
-  count<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
+  count(
+    range: KeyRange,
     options: MatchOptions = {},
   ): Promise<{ readonly count: number; readonly revision: number }> {
     return clientCall({ method: 'count', key: range?.prefix }, options, async (call) =>
@@ -188,8 +179,8 @@ export class KeyClient {
   }
 
   /** Atomically deletes all keys in a range. With `dryRun`, only counts them. */
-  deleteRange<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
+  deleteRange(
+    range: KeyRange,
     options: RequestOptions & NoteOptions & { readonly dryRun?: boolean | undefined } = {},
   ): Promise<DeleteRangeResult> {
     return clientCall({ method: 'deleteRange', key: range?.prefix }, options, async (checked) => {

@@ -1,7 +1,6 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { toValueBytes, toWireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,
@@ -31,6 +30,7 @@ import type {
   WatchEvent,
   WatchOptions,
 } from '../kv-api.ts';
+import { unsupportedServerError } from '../unsupported-server.ts';
 
 const relations = {
   equal: mokv.v1.Compare.Relation.EQUAL,
@@ -227,10 +227,10 @@ function toAuthor({ user, timeMs, note, changeset }: api.IAuthor): Author {
   };
 }
 
-/** Returns the remaining TTL. Release 0.1 does not report it, so it is then estimated from the local clock. */
 function remainingTtl({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
   if (!expiresAtMs) return undefined;
-  return remainingMs ?? Math.max(expiresAtMs - unixTimeMs(), 0);
+  if (remainingMs == null) throw unsupportedServerError();
+  return remainingMs;
 }
 
 export function toItemRead(response: api.IGetResponse): ItemRead {
@@ -277,9 +277,8 @@ export function toTxnResult({ succeeded, revision, results }: mokv.v1.ITxnRespon
 
 export function toOutcome({ known, result, lease }: mokv.v1.IOutcomeResponse): Outcome {
   if (!known) return { known: false };
-  // Treat a missing result as success: servers always report failures, but 0.3 and earlier omit the result of a lease
-  // grant or revocation.
-  const { txn, ...operation } = result ?? { set: {} };
+  if (!result) throw unsupportedServerError();
+  const { txn, ...operation } = result;
   if (!txn) {
     const granted = lease && { lease: { id: lease.leaseId ?? 0, ttlMs: lease.ttlMs ?? 0 } };
     return { known, result: toOperationResult(operation), ...granted };

@@ -13,7 +13,7 @@ it('outpaces a history that is compacted during each round trip', async () => {
     },
   };
   const calls = {
-    run: async () => [{ revision: 100_000, items: [], groups: [], last: true }],
+    run: async () => [{ revision: 100_000, items: [], groups: [], restricted: false, last: true }],
     stream: () => [],
     unary: async () => ({ rules: [] }),
   };
@@ -35,7 +35,7 @@ it('reads the retained versions again when their server is lost', async () => {
   };
   let streams = 0;
   const calls = {
-    run: async () => [{ revision: 10, items: [], groups: [], last: true }],
+    run: async () => [{ revision: 10, items: [], groups: [], restricted: false, last: true }],
     async *stream() {
       streams += 1;
       yield { events: [], cutKeys: [`of stream ${streams}`] };

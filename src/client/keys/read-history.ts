@@ -85,7 +85,6 @@ function oldestRevisionOf(error: unknown): number {
   return Number(compacted) + 1;
 }
 
-/** Reads the retained versions. Returns undefined if the server does not support them (0.2 and earlier). */
 async function readRetained(
   calls: RoutedCalls,
   range: KeyRange,
@@ -96,21 +95,16 @@ async function readRetained(
   const cut = new Set<string>();
   let leased: mokv.v1.ILeasedSpans | null | undefined;
   const request = { range: rangeField(range), fromRevision: options.fromRevision ?? null };
-  try {
-    for await (const message of calls.stream(
-      keysService.versions,
-      request,
-      callKinds.read,
-      options,
-    )) {
-      onStarted();
-      for (const event of message.events) events.push(toWatchEvent(event));
-      for (const key of message.cutKeys) cut.add(key);
-      leased = message.leased;
-    }
-  } catch (error) {
-    if (error instanceof MokvError && error.code === 'UNIMPLEMENTED') return undefined;
-    throw error;
+  for await (const message of calls.stream(
+    keysService.versions,
+    request,
+    callKinds.read,
+    options,
+  )) {
+    onStarted();
+    for (const event of message.events) events.push(toWatchEvent(event));
+    for (const key of message.cutKeys) cut.add(key);
+    leased = message.leased;
   }
   return {
     events: options.previous ? withPrevious(events) : events,

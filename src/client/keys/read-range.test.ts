@@ -49,12 +49,20 @@ describe('rangeAll', () => {
     const revisions: unknown[] = [];
     async function* stream(_: unknown, { revision }: { readonly revision: unknown }) {
       const last = revisions.push(revision) > 1;
-      yield { revision: 7, items: [], groups: [], matched: true, last };
+      yield { revision: 7, items: [], groups: [], restricted: false, last };
       throw new MokvError('UNAVAILABLE', 'the connection was lost');
     }
     const entries = readAll({ stream } as never, {}, { match: 'x*' });
     expect(await entries.next()).toMatchObject({ done: true });
     expect(revisions.at(-1)).toBe(7);
+  });
+
+  it('yields nothing from a server that may have ignored the filter', async () => {
+    async function* stream() {
+      yield { revision: 7, items: [{ key: 'a' }], last: true };
+    }
+    const entries = readAll({ stream } as never, {}, { match: 'x*' });
+    await expect(entries.next()).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
   });
 
   it('does not count a paused consumer toward its timeout, even after resuming', async () => {
@@ -80,7 +88,7 @@ describe('rangeAll', () => {
     const requests: unknown[] = [];
     async function* stream(_: unknown, request: unknown) {
       if (requests.push(request) > 1) throw new MokvError('COMPACTED', 'too old');
-      yield { revision: 7, items: [{ key: 'a' }], groups: [] };
+      yield { revision: 7, items: [{ key: 'a' }], groups: [], restricted: false };
       throw new MokvError('RESOURCE_EXHAUSTED', 'the client has not read from the stream');
     }
     const entries = readAll({ stream } as never, {}, {});
@@ -104,7 +112,12 @@ describe('rangeAll', () => {
         if (requests.push(request.kept) > at && !request.kept)
           throw new MokvError('COMPACTED', 'old');
         sent += 1;
-        yield { revision: 7, items: [{ key: sent === 1 ? 'a' : 'b' }], groups: [], last: sent > 1 };
+        yield {
+          revision: 7,
+          items: [{ key: sent === 1 ? 'a' : 'b' }],
+          restricted: false,
+          last: sent > 1,
+        };
         throw new MokvError('RESOURCE_EXHAUSTED', 'the client has not read from the stream');
       }
       const read = async () => {

@@ -13,14 +13,14 @@ import type {
   RangeOptions,
   RangeResult,
   ReadOptions,
+  RestrictionListener,
 } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { restartsMax } from '../run-with-restarts.ts';
+import { unsupportedServerError } from '../unsupported-server.ts';
 import { nameOf, rangeRequest, toRangeEntries } from './kv-messages.ts';
-import { rangeMessages } from './match-range.ts';
-import { type RestrictionReporter, restrictionReporter } from './restricted-range.ts';
 
 /** Appended to a prefix to skip past the keys that start with it. */
 const lastCharacter = '\u{10ffff}';
@@ -34,7 +34,7 @@ export async function readRange(
   const request = rangeRequest(range, options);
   const messages = await readMessages(calls, request, options);
   const last = lastOf(messages);
-  await restrictionReporter(calls, range, options)?.(last);
+  restrictionReporter(options)(last);
   return {
     entries: messages.flatMap((message) => toRangeEntries(message, options.reverse ?? false)),
     revision: last.revision,
@@ -50,7 +50,7 @@ export async function countRange(
 ): Promise<{ readonly count: number; readonly revision: number }> {
   const request = rangeRequest(range, { ...options, countOnly: true });
   const last = lastOf(await readMessages(calls, request, options));
-  await restrictionReporter(calls, range, options)?.(last);
+  restrictionReporter(options)(last);
   return { count: last.count, revision: last.revision };
 }
 
@@ -76,7 +76,7 @@ async function* readParts(
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry[], void, void> {
   const position = new RangePosition(range, options);
-  const report = restrictionReporter(calls, range, options);
+  const report = restrictionReporter(options);
   for (;;) {
     const { taken } = position;
     try {
@@ -106,7 +106,7 @@ async function* readFromServer(
   calls: RoutedCalls,
   position: RangePosition,
   options: RangeOptions,
-  report: RestrictionReporter | undefined,
+  report: RestrictionReporter,
 ): AsyncGenerator<RangeEntry[], boolean, void> {
   const limit = options.limit || Number.POSITIVE_INFINITY;
   const kind = { ...readKind(options), isResumable: true, isListing: true } as const;
@@ -115,10 +115,8 @@ async function* readFromServer(
     ...options,
     timeoutMs: timeoutMs && timeoutMs - (performance.now() - position.startedMs),
   };
-  const open = (request: mokv.v1.IRangeRequest) =>
-    calls.stream(keysService.range, request, kind, call);
-  for await (const message of rangeMessages(position.resume(), open)) {
-    await report?.(message);
+  for await (const message of calls.stream(keysService.range, position.resume(), kind, call)) {
+    report(message);
     position.hasResponse = true;
     position.revision ??= message.revision;
     const entries = toRangeEntries(message, options.reverse ?? false);
@@ -226,16 +224,23 @@ function readMessages(
   request: mokv.v1.IRangeRequest,
   options: ReadOptions,
 ): Promise<mokv.v1.RangeResponse[]> {
-  const read = async (
-    connection: Connection,
-    call: CallLimits,
-  ): Promise<mokv.v1.RangeResponse[]> => {
-    const messages: mokv.v1.RangeResponse[] = [];
-    const open = (sent: mokv.v1.IRangeRequest) => connection.stream(keysService.range, sent, call);
-    for await (const message of rangeMessages(request, open)) messages.push(message);
-    return messages;
-  };
+  const read = (connection: Connection, call: CallLimits) =>
+    Array.fromAsync(connection.stream(keysService.range, request, call));
   return calls.run(keysService.range, readKind(options), options, read);
+}
+
+type RestrictionReporter = (message: mokv.v1.RangeResponse) => void;
+
+/** Returns a function to call with a read's responses. It calls `onRestricted` at most once. */
+function restrictionReporter({ onRestricted }: RestrictionListener): RestrictionReporter {
+  let isReported = false;
+  return ({ restricted }) => {
+    // A server that omits this field may ignore filters, and silently leaves out keys that the caller cannot read.
+    if (restricted == null) throw unsupportedServerError();
+    if (!restricted || isReported) return;
+    isReported = true;
+    onRestricted?.();
+  };
 }
 
 function lastOf(messages: readonly mokv.v1.RangeResponse[]): mokv.v1.RangeResponse {

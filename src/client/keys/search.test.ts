@@ -38,13 +38,9 @@ const searches: [KeyRange, RangeOptions, string[], more?: true][] = [
   [{ prefix: 'app/' }, { match: '*cfg*', delimiter: '/', limit: 1 }, ['2 in app/a/'], true],
 ];
 
-describe.each([
-  ['servers that support patterns', false],
-  ['servers that ignore patterns', true],
-])('a search on %s', (_, isReleased) => {
+describe('a search', () => {
   function filled() {
     context.cluster.store.putAll(keys.map((key) => [key, twoInAMessage]));
-    for (const server of context.cluster.servers) server.isReleased = isReleased;
     return context.client();
   }
 
@@ -85,15 +81,13 @@ describe.each([
     expect((await client.count({}, { valueContains: 'köln' })).count).toBe(1);
   });
 
-  it('resumes on a server of the other version', async () => {
+  it('resumes after the server closes the stream', async () => {
     const client = filled();
     for (const server of context.cluster.servers) server.streamMessagesMax = 1;
     const found: string[] = [];
     for await (const entry of client.rangeAll({}, { match: 'app/*cfg*' })) {
       found.push(nameOf(entry));
-      for (const server of context.cluster.servers) {
-        Object.assign(server, { isReleased: !isReleased, streamMessagesMax: 100 });
-      }
+      for (const server of context.cluster.servers) server.streamMessagesMax = 100;
     }
     expect(found).toEqual(['app/a/cfg1', 'app/a/cfg2', 'app/c/cfg', 'app/cfg']);
   });

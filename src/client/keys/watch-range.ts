@@ -80,8 +80,7 @@ export class Watches {
 
 /**
  * Whether a watch should reconnect after this error. RESOURCE_EXHAUSTED is fatal for a new watch, but an established
- * watch retries: either a node dropped it as a slow consumer (0.2 and earlier), or it is failing over and the
- * remaining servers are at capacity.
+ * watch retries, because it may be failing over while the remaining servers are at capacity.
  */
 function canRetryWatch(error: MokvError, { isCreated }: WatchPosition): boolean {
   const { code } = error;

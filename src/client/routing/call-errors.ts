@@ -5,6 +5,7 @@ import { FailedCall } from '../connection/call-status.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
+import { explainUnsupported } from '../unsupported-server.ts';
 
 /** Converts a call failure to a MokvError. Any other kind of error is a bug and is rethrown. */
 export function toCallError(error: unknown, toError: (error: FailedCall) => MokvError): MokvError {
@@ -116,8 +117,8 @@ export function idleTimeoutError(failure: MokvError, { patienceMs }: CallOptions
  */
 export function errorForCaller(error: unknown, signal: AbortSignal | undefined): unknown {
   if (!(error instanceof MokvError)) return error;
-  const { code, message, hint, metadata } = error;
-  const cause = signal?.aborted && code === 'CANCELLED' ? signal.reason : error.cause;
+  const { code, message, hint, metadata, cause: original } = explainUnsupported(error);
+  const cause = signal?.aborted && code === 'CANCELLED' ? signal.reason : original;
   const own = new MokvError(code, message, { hint, metadata, cause });
   Error.captureStackTrace(own, errorForCaller);
   return own;

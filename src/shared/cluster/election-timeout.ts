@@ -1,7 +1,6 @@
 /**
  * Bounds for `election-timeout`. The default is also the minimum: GC and large scans can block the event loop for
- * hundreds of milliseconds, so a shorter timeout would cause spurious elections. Nodes of 0.2 and earlier
- * always use the default.
+ * hundreds of milliseconds, so a shorter timeout would cause spurious elections.
  */
 export const electionTimeouts = { defaultMs: 1000, msMax: 10_000 } as const;
 

@@ -49,5 +49,5 @@ export const managedFileName = 'managed.yaml';
 /** The file in cert-dir that records which versions of the cluster's policy and gossip keys the node has installed. */
 export const installedFileName = 'installed.json';
 
-/** The CN of an invitation's certificate. It is not a valid user name, so 0.3 and earlier reject every call. */
+/** The CN of an invitation's certificate. It is not a valid user name, so no user can have it. */
 export const invitationName = 'mokv invitation';

@@ -1,6 +1,6 @@
 /**
  * All cluster events, keyed by code. Each entry has the wire `type`, the `text` template, and any fields not in the
- * text. Scripts and released dashboards match on types and texts, so neither may change. To change the displayed
+ * text. Types and texts are documented as stable, so neither may change. To change the displayed
  * wording, edit format-event.ts.
  */
 export const catalog = {

@@ -9,8 +9,8 @@ import type { ClusterEvent, WireEvent } from './cluster-event.ts';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 import { formatEvent } from './format-event.ts';
 
-it.each(releasedCommits)('decodes the events of %s, and encodes them as it did', (commit) => {
-  for (const wire of recordedBy(commit)) {
+it('decodes the events of every release, and encodes them as it did', () => {
+  for (const wire of releasedCommits.flatMap(recordedBy)) {
     const event = decodeEvent(wire) ?? expect.unreachable(wire.text);
     const encoded = encodeEvent(event);
     expect(encoded).toMatchObject(wire);
@@ -19,17 +19,15 @@ it.each(releasedCommits)('decodes the events of %s, and encodes them as it did',
   }
 });
 
-it('formats the events of a release as sentences', () => {
+it('formats stored admin events as sentences', () => {
   const sentences = recordedBy('c18bc58').map((wire) => formatEvent(wire).replace(/:\d+\)$/, ')'));
   expect(sentences).toEqual(
     expect.arrayContaining([
-      'n2 is now a voter',
       'n1 added n2 to the cluster (reason: gossip)',
       'root created user bob (from 127.0.0.1)',
       'root created role ops (from 127.0.0.1)',
       'root undrained the node (from 127.0.0.1)',
       'root failed to hand leadership to n9: NOT_FOUND (from 127.0.0.1)',
-      'root restored 1 key from a snapshot at revision 2',
     ]),
   );
 });
@@ -71,8 +69,11 @@ it.each(['eclipse', 'constructor', 'leader-elected'])(
 
 function recordedBy(commit: string): WireEvent[] {
   const lines = readFileSync(join(releasedSamples, commit, 'events.ndjson'), 'utf8').trim();
-  return lines.split('\n').map((line) => {
+  return lines.split('\n').flatMap((line) => {
     const { type, text, cause, fields } = JSON.parse(line);
-    return { type, text, cause: cause ?? undefined, fields };
+    // Of the events without a code, nodes store only admin events.
+    return fields?.code || type === 'admin'
+      ? { type, text, cause: cause ?? undefined, fields }
+      : [];
   });
 }

@@ -9,7 +9,7 @@ import {
   placeholder,
   type WireEvent,
 } from './cluster-event.ts';
-import { inferFields } from './older-events.ts';
+import { inferAdminFields } from './stored-admin-events.ts';
 
 export function encodeEvent(event: ClusterEvent): WireEvent {
   if (event.code === 'admin') return encodeAction(event);
@@ -40,15 +40,14 @@ function stringify(values: object): Record<string, string> {
 
 /** Returns undefined for an event that this version does not recognize. */
 export function decodeEvent(wire: WireEvent): ClusterEvent | undefined {
-  for (const fields of wire.fields?.code ? [wire.fields] : inferFields(wire)) {
-    const { code, method, outcome, actor, origin, ...object } = fields;
-    if (code === 'admin' && method && outcome && actor)
-      return { code, method, outcome, actor, origin, object };
-    const event: Record<string, unknown> = { ...fields, cause: wire.cause || undefined };
-    for (const name of numericFields) if (name in fields) event[name] = Number(fields[name]);
-    if (isComplete(event)) return event;
-  }
-  return undefined;
+  const isInferred = wire.type === 'admin' && !wire.fields?.code;
+  const fields = isInferred ? inferAdminFields(wire) : (wire.fields ?? {});
+  const { code, method, outcome, actor, origin, ...object } = fields;
+  if (code === 'admin' && method && outcome && actor)
+    return { code, method, outcome, actor, origin, object };
+  const event: Record<string, unknown> = { ...fields, cause: wire.cause || undefined };
+  for (const name of numericFields) if (name in fields) event[name] = Number(fields[name]);
+  return isComplete(event) ? event : undefined;
 }
 
 const fieldNames = new Map<unknown, readonly string[]>(

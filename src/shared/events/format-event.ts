@@ -183,8 +183,8 @@ const etcdMethods: Readonly<Record<string, string>> = {
 };
 
 /**
- * Maps event causes to display text. The causes that nodes send cannot be reworded, because scripts and released
- * dashboards match on them.
+ * Maps event causes to display text. The causes that nodes send cannot be reworded, because piped output is
+ * documented as stable.
  */
 const displayTexts: readonly (readonly [cause: RegExp, text: string])[] = [
   [/^nothing was heard of a leader$/, 'election timeout'],

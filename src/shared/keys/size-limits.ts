@@ -5,9 +5,8 @@ export const limits = {
   /** Maximum comparisons in a transaction, and maximum operations in each branch. */
   txnListMax: 4096,
   /**
-   * The lower limit that servers of 0.2 and earlier enforce instead of `txnListMax`. It also caps the number of
-   * potentially expensive operations in a longer list: reads, touches, range deletes, and writes that return the
-   * previous item.
+   * Maximum number of potentially expensive operations in a list: reads, touches, range deletes, and writes that return
+   * the previous item.
    */
   shortTxnListMax: 128,
   /** Total size of a transaction's keys and values, which are replicated as a single log entry. */

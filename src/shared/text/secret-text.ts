@@ -10,7 +10,7 @@ export const loginPrefix = 'mokv-login:';
 /** The first capture group is safe to show: the token ID or the format version. */
 const secrets = /(mokv_[0-9a-f]{8,}_|mokv-(?:access|join)-\d+\.)[\w.-]{16,}/g;
 
-/** Login tokens are only redacted. `rejectSecret` allows them, because 0.5 and earlier accept such rules and notes. */
+/** Login tokens are only redacted. `rejectSecret` allows them, because stored rules and notes may contain them. */
 const logins = /(mokv-login:[\w.@:-]{1,64}:)[\w-]{43}/g;
 
 /** Redacts tokens, invitations and access file contents, which users sometimes paste in place of a name or path. */

@@ -6,10 +6,7 @@ import type { Risk } from '../../shared/safety-checks.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 
-/**
- * A claim is an empty directory that is named like a version of the keys, so programs that skip those skip it too, and
- * 0.4 and earlier remove it as an old version.
- */
+/** A claim is an empty directory that is named like a version of the keys, so programs that skip those skip it too. */
 export const claimPrefix = '..mokv-owner-';
 
 /** Marks an output directory as in use, and detects another running supervisor that uses it. */

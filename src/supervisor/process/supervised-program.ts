@@ -33,7 +33,7 @@ export interface ProgramOptions extends ChildOptions {
 export interface Supervision {
   /** The program stays in mokv's process group, and so keeps the controlling terminal. */
   readonly sharesTerminal: boolean;
-  /** Stops only the program, as 0.3 and earlier did. */
+  /** Stops only the program, not its descendants. */
   readonly keepChildren?: boolean | undefined;
   readonly signalObserver: SignalObserver;
   readonly watchdog: Watchdog;

@@ -71,7 +71,7 @@ export function readEnv(text: string, options: FileOptions, content: FileContent
     content.checkCount(variables.set(variable.name, { ...variable, key }).size);
   }
   for (const variable of variables.values()) addVariable(content, variable);
-  // 0.3 and earlier read `$$NAME` as a `$` and the value of NAME, which could publish a secret by accident.
+  // The author may have meant `$$NAME` as a `$` followed by the value of NAME.
   const message = unescaped.note(unescapedNote);
   if (message === undefined) return;
   const hint =

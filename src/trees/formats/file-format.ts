@@ -25,7 +25,7 @@ export interface FileOptions {
 /** The flags of `export -o yaml` and `export -o env`. */
 export interface ExportOptions {
   readonly keepNames?: boolean | undefined;
-  /** Gives folder keys and Kubernetes labels no special treatment, as in 0.3 and earlier. */
+  /** Gives folder keys and Kubernetes labels no special treatment. */
   readonly literalKeys?: boolean | undefined;
   readonly unquoteNumbers?: boolean | undefined;
   readonly onNote?: (note: string, hint: string) => void;

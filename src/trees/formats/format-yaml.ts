@@ -42,7 +42,7 @@ export function formatYaml(
     if (!isBare && isExportedTyped(text)) numbers.push(key);
     insert(root, literalKeys ? name.split('/') : toYamlPath(name), { key, value, isBare });
   }
-  const hint = 'use --unquote-numbers to export them as numbers, as 0.4 did';
+  const hint = 'use --unquote-numbers to export them as numbers';
   if (numbers.length > 0) onNote?.(`${formatKeyCount(numbers)} quoted, as strings`, hint);
   return emptyKeyComments(items.filter(isPlaceholder), prefix) + formatMap(root, '');
 }

@@ -8,7 +8,7 @@ import type { FileContent } from './file-content.ts';
 const headBytes = 8 * 1024;
 
 /**
- * Reads a file named *.toml or *.properties, which 0.3 and earlier parsed as YAML. If it is valid in both formats, the
+ * Reads a file named *.toml or *.properties, which may contain YAML. If it is valid in both formats, the
  * name decides, because Java's syntax keeps the quotes and the text after a # that YAML would drop.
  */
 export async function readNamedOrYaml(
@@ -22,7 +22,7 @@ export async function readNamedOrYaml(
   const yaml = await orFailure(read());
   const check = 'ambiguous-value';
   const hint =
-    'use --format properties to keep quotes and # in values, or --format yaml to read the file as 0.3 did';
+    'use --format properties to keep quotes and # in values, or --format yaml to drop them';
   if (named instanceof MokvError) {
     if (yaml instanceof MokvError) throw named;
     const message = `the file is read as YAML, not as Java properties (${named.message})`;
@@ -46,7 +46,7 @@ function isStructured(bytes: Buffer): boolean {
   return /^[^\s!=]+:[ \t]*\n\s*?([ \t][^\s=]+:\s|- )/m.test(lines) && !/^[^\s:]+ ?=/m.test(lines);
 }
 
-/** Ignores nulls, which 0.3 rejected. */
+/** Ignores nulls, which are not valid values in YAML input. */
 function differingKeys(named: FileContent, yaml: FileContent): string[] {
   return [...new Set([...named.values.keys(), ...yaml.values.keys()])].filter((key) => {
     const [one, other] = [named.values.get(key), yaml.values.get(key)];

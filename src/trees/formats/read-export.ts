@@ -324,7 +324,7 @@ function fieldNames(fields: object): string[] {
  */
 class Sample {
   isDecoded = false;
-  /** True if the values are stored as written, but 0.3 would have decoded them. */
+  /** True if the values are stored as written, but could also be meant as Base64. */
   isDisputed = false;
   #buffered: Entry[] | undefined = [];
   #chars = 0;

@@ -1,7 +1,5 @@
-import { underPrefix } from '../../client/keys/key-range.ts';
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
 import { sortsBefore } from '../../shared/keys/byte-string.ts';
-import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { TreeContext } from '../context.ts';
 
 const limits = {
@@ -56,11 +54,9 @@ export async function scanSpans(
   const start = pending.at(-1)?.start;
   if (start === undefined) return [];
   const end = spans.reduce((max, span) => (sortsBefore(max, span.end) ? span.end : max), start);
-  // With a server of 0.3 or earlier, only the prefix shows that the user's permissions cover the range.
-  const shared = underPrefix(commonPrefix(spans.map((span) => span.start)));
   const seek = (last: string): string | undefined => {
     while (pending.length > 0 && !sortsBefore(last, pending.at(-1)?.end ?? '')) pending.pop();
     return pending.at(-1)?.start;
   };
-  return scanKeys(context, { ...shared, start, end }, seek, restriction);
+  return scanKeys(context, { start, end }, seek, restriction);
 }

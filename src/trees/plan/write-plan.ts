@@ -2,7 +2,6 @@ import { inChangeset } from '../../client/keys/changeset.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure, wrapError } from '../../shared/failures.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
-import { limits } from '../../shared/keys/size-limits.ts';
 import type { TreeContext } from '../context.ts';
 import { readItems } from '../read-items.ts';
 import { buildTransaction, type PlannedChange, plannedRevision } from './plan.ts';
@@ -16,27 +15,6 @@ interface Operation {
   /** The number of changes that are already applied. */
   readonly done: number;
   readonly retryHint: string;
-}
-
-/** Whether the changes may exceed the limit that `probeKeysMax` detects. */
-export function needsProbe(changes: Changes): boolean {
-  return changes.length > limits.shortTxnListMax;
-}
-
-/**
- * Returns the cluster's limit on keys per transaction. Clusters of 0.2 and earlier have a lower limit, which is
- * detected by sending a compare-only transaction that just exceeds it. A status request is not used, because the user
- * may have permissions only on the keys.
- */
-export async function probeKeysMax(
-  { client, call }: TreeContext,
-  changes: Changes,
-): Promise<number> {
-  const { compares } = buildTransaction(changes.slice(0, limits.shortTxnListMax + 1));
-  const response = await orFailure(client.txn({ compares }, call));
-  if (!(response instanceof MokvError)) return limits.txnListMax;
-  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(response.code)) return limits.shortTxnListMax;
-  throw response;
 }
 
 /**

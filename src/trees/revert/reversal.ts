@@ -34,8 +34,8 @@ export interface Warning {
 export interface Destination {
   readonly revision: number;
   /**
-   * Timestamp of the revision, or of a neighboring revision (see `relation`). Undefined for changes written by
-   * 0.2 and earlier.
+   * Timestamp of the revision, or of a neighboring revision (see `relation`). Undefined for changes written before
+   * cluster version 7.
    */
   readonly timeMs: number | undefined;
   readonly relation: 'at' | 'before' | 'after';

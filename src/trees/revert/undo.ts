@@ -163,8 +163,8 @@ async function lastPermanentChange(context: RevertContext, scope: Scope): Promis
 }
 
 /**
- * Guesses whether two revisions without a changeset ID were written by the same command. Clients of 0.3 and earlier and
- * etcd clients send no ID, but write a large change as a series of maximum-size transactions or as a single batch.
+ * Guesses whether two revisions without a changeset ID were written by the same command. Changes by etcd clients or
+ * before cluster version 10 have no ID, but a large one is a series of maximum-size transactions or a single batch.
  */
 function isLikelyContinuation(
   { author: earlier, changes }: Revision,

@@ -26,7 +26,7 @@ export interface ChangeRow {
   readonly revision: number;
   readonly key: string;
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
-  /** Author metadata. Nodes of 0.2 and earlier do not send it. */
+  /** Changes before cluster version 7 have no author. */
   readonly author?: Author | undefined;
   /** The value before the change, from where it differs, or undefined if there was none. */
   readonly before: ValuePreview | undefined;

@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterView } from '../../client/health/cluster-view.ts';
-import type { MemberDetails } from '../../client/health/members.ts';
+import type { MemberRecord } from '../../client/health/members.ts';
 import type { MemberState } from '../../shared/cluster/member-state.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import {
@@ -81,7 +81,7 @@ export interface NodeResponses {
 }
 
 export function toNodeRow(
-  member: MemberDetails,
+  member: MemberRecord,
   view: ClusterView,
   responses: NodeResponses | undefined,
   commitIndex: number,
@@ -117,7 +117,7 @@ export function toNodeRow(
   };
 }
 
-function findMembershipMismatch(member: MemberDetails, { pool }: ClusterView): NodeRow['ghost'] {
+function findMembershipMismatch(member: MemberRecord, { pool }: ClusterView): NodeRow['ghost'] {
   if (member.raft === null) return 'gossip-only';
   return pool !== undefined && member.gossip === null ? 'raft-only' : undefined;
 }
@@ -128,7 +128,7 @@ function roleOf(role: string | undefined): NodeRow['role'] {
 
 /** Counts the committed entries that the node has not applied or, if it is unreachable, has not replicated. */
 function lagOf(
-  { raft, lag, match_index }: MemberDetails,
+  { raft, lag, match_index }: MemberRecord,
   clusterCommitIndex: number,
   own: Status | undefined,
 ): number | undefined {
@@ -165,36 +165,20 @@ function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
   }
 }
 
-/**
- * Returns the columns for `top --once`. Piped output marks the connected node with an asterisk, and calls a silent voter
- * a follower. Scripts may rely on both, but they would mislead a person.
- */
+/** Returns the columns for `top --once`. */
 export function nodeColumns({
-  isTerminal,
-  connectedId,
   commitIndex,
   nowMs,
   charset,
 }: {
-  readonly isTerminal: boolean;
-  readonly connectedId: string | undefined;
   readonly commitIndex: number;
   readonly nowMs: number;
   readonly charset: Charset;
 }): readonly Column<NodeRow>[] {
   const star = charset === 'ascii' ? '*' : '★';
   return [
-    textColumn(
-      'NODE',
-      0,
-      ({ id, ghost }) =>
-        `${ghost === 'gossip-only' ? `(${id})` : id}${id === connectedId && !isTerminal ? '*' : ''}`,
-    ),
-    textColumn(
-      'RAFT',
-      0,
-      (row) => `${markOf(row, star)} ${(isTerminal ? paneRoleText : roleText)(row)}`,
-    ),
+    textColumn('NODE', 0, ({ id, ghost }) => (ghost === 'gossip-only' ? `(${id})` : id)),
+    textColumn('RAFT', 0, (row) => `${markOf(row, star)} ${roleText(row)}`),
     gossipColumn,
     ...statColumns(commitIndex, nowMs),
     textColumn('', 6.5, problemText, { flexible: { min: 20 } }),
@@ -224,7 +208,7 @@ export function paneColumns({
   return [
     { ...always, name: '', text: mark },
     { ...always, name: 'NODE', text: ({ id }) => id },
-    blankIfLost({ ...always, name: 'ROLE', text: paneRoleText }),
+    blankIfLost({ ...always, name: 'ROLE', text: roleText }),
     // Keep showing an unreachable node's gossip state, because other nodes still report it. Blank the column only when
     // all nodes are unreachable.
     { ...(cluster?.nodes.every(isLost) ? blankIfLost(gossipColumn) : gossipColumn), hideOrder: 12 },
@@ -289,14 +273,6 @@ function blankIfLost(column: Column<NodeRow>): Column<NodeRow> {
   };
 }
 
-/**
- * Returns a node's role for the nodes pane. A voter that this client cannot reach is still shown as a follower if it is
- * in contact with the leader.
- */
-function paneRoleText(row: NodeRow): string {
-  return row.raft === 'voter' && (row.role ?? row.contactMs) === undefined ? '-' : roleText(row);
-}
-
 function remarkText({ condition }: NodeRow, nowMs: number): string {
   if (condition.type !== 'lost') return condition.remark;
   if (condition.heardAtMs === undefined) return 'not responding';
@@ -315,9 +291,11 @@ function markOf(row: NodeRow, star: string): string {
   return row.raft === 'leader' ? star : ' ';
 }
 
-function roleText({ raft, role }: NodeRow): string {
+/** A voter that this client cannot reach is still shown as a follower if it is in contact with the leader. */
+function roleText({ raft, role, contactMs }: NodeRow): string {
   if (raft === undefined) return '-';
   if (raft !== 'voter') return raft;
+  if ((role ?? contactMs) === undefined) return '-';
   return role === 'candidate' ? 'candidate' : 'follower';
 }
 

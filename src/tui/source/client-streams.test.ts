@@ -87,18 +87,18 @@ it('names the nodes that it leaves out, and includes one again when it returns',
     total: { watches: 1 },
     missing: [
       { id: 'n2', reason: 'unreachable' },
-      { id: 'n3', reason: 'older version' },
+      { id: 'n3', reason: 'not supported' },
     ],
   });
   report('n2', { watches: 1 });
   expect((await shown(({ missing }) => missing.length === 1)).total.watches).toBe(2);
 });
 
-it('says why there is nothing to show if every node is older', async () => {
+it('says why there is nothing to show if every node fails', async () => {
   for (const feed of client.clientFeeds.values())
     feed.fail(new MokvError('UNIMPLEMENTED', 'no such method'));
   const { message } = await until('the failure', () => store.getState().clients.failure);
-  expect(message).toContain('does not report its clients');
+  expect(message).toContain('no such method');
 });
 
 it('prints the text that clients supply as text', async () => {

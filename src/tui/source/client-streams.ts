@@ -1,5 +1,6 @@
 import { clientReportMs } from '../../shared/cluster/client-load.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
@@ -11,8 +12,6 @@ const limits = {
   reportsMax: 3,
   /** A node that has been silent for this long, such as a paused one, is left out. */
   silentMs: 2.5 * clientReportMs,
-  /** An older node logs each attempt, and changes only when it is upgraded. */
-  unsupportedRetryMs: 30_000,
 } as const;
 
 type Nodes = NonNullable<Subscriptions['clients']>;
@@ -52,19 +51,16 @@ export class ClientStreams {
 
   async #onFailure(id: string, error: unknown, signal: AbortSignal): Promise<number> {
     const isDenied = toFailure(error).type === 'denied';
-    const isOlder = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
-    const reason = isOlder ? 'older version' : isDenied ? 'permission denied' : 'unreachable';
+    const isUnsupported = hasCode(error, 'UNIMPLEMENTED');
+    const reason = isUnsupported ? 'not supported' : isDenied ? 'permission denied' : 'unreachable';
     const failures = (this.#failures.get(id)?.count ?? 0) + 1;
     this.#failures.set(id, { count: failures, reason });
     this.#reports.delete(id);
     const isTotal = this.#failures.size === this.#nodes.length;
     if (!isTotal) this.#publish();
-    const cause = isOlder ? olderNodeError(id) : error;
-    const waitMs =
-      isTotal || isDenied
-        ? await afterFailure(this.#context, 'clients', { error: cause, failures }, signal)
-        : retryMs(failures);
-    return isOlder ? limits.unsupportedRetryMs : waitMs;
+    return isTotal || isDenied
+      ? afterFailure(this.#context, 'clients', { error, failures }, signal)
+      : retryMs(failures);
   }
 
   #publish(): void {
@@ -84,10 +80,4 @@ export class ClientStreams {
     const value = { ...sumReports(reports), missing, isMeasuring };
     this.#context.updates.add({ type: 'clients', value }, 'soon');
   }
-}
-
-function olderNodeError(id: string): MokvError {
-  return new MokvError('UNIMPLEMENTED', `${id} runs a version that does not report its clients`, {
-    hint: 'upgrade the nodes to 0.5.0 or later',
-  });
 }

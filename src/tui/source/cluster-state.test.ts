@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { completeStatus } from '../../../test/support/client/complete-status.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { toEventRow } from '../lists/events.ts';
 import { type NodeResponses, paneColumns } from '../lists/nodes.ts';
@@ -44,7 +45,7 @@ const follower = {
 } satisfies mokv.v1.IStatusResponse;
 
 function answered(status: mokv.v1.IStatusResponse, rttMs = 3): NodeResponses {
-  const value = mokv.v1.StatusResponse.create(status);
+  const value = completeStatus(status);
   return { last: { value, atMs: nowMs - 500 }, attempt: { type: 'answered', rttMs } };
 }
 
@@ -64,7 +65,7 @@ function heardOf(change: {
   } = change;
   const pool = { nodeId: 'n1', encrypted: true, members: [...members] };
   return {
-    first: { value: mokv.v1.StatusResponse.create(first), atMs: nowMs - 1000 },
+    first: { value: completeStatus(first), atMs: nowMs - 1000 },
     nodes: new Map(Object.entries({ n1: answered(leader), n2: answered(follower), ...nodes })),
     pool: { value: mokv.v1.MembersResponse.create(pool), atMs: nowMs - 2000 },
   };

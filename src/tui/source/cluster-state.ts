@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
 import { bestStatus, type ClusterView, memberStatuses } from '../../client/health/cluster-view.ts';
-import type { MemberDetails } from '../../client/health/members.ts';
+import type { MemberRecord } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
@@ -94,7 +94,7 @@ export function buildClusterState(results: PollResults, nowMs: number, stepMs = 
 }
 
 /** Compares node names in natural order, so that n2 sorts before n10. */
-function byName(left: MemberDetails, right: MemberDetails): number {
+function byName(left: MemberRecord, right: MemberRecord): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
 }
 
@@ -120,7 +120,7 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
   return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
-function conditionOf(member: MemberDetails, view: Assessment, results: PollResults): Condition {
+function conditionOf(member: MemberRecord, view: Assessment, results: PollResults): Condition {
   const { id, state, contact_ms } = member;
   const { last, attempt } = results.nodes.get(id) ?? {};
   const hasFailed = attempt?.type === 'failed';
@@ -145,7 +145,7 @@ function toRefusal(attempt: NodeResponses['attempt'] | undefined): Condition | u
   return { type: 'refusing', remark: error.message, fix: error.hint ?? '' };
 }
 
-function describeHealthy(member: MemberDetails, view: Assessment, results: PollResults): string {
+function describeHealthy(member: MemberRecord, view: Assessment, results: PollResults): string {
   const { id, raft } = member;
   if (member.awaits_promotion) return promotionNotes(view).join();
   if (raft !== 'leader') return describeDistance(member, view, results) ?? '';
@@ -162,7 +162,7 @@ function describeHealthy(member: MemberDetails, view: Assessment, results: PollR
  * which can explain lag.
  */
 function describeProblem(
-  member: MemberDetails,
+  member: MemberRecord,
   view: Assessment,
   results: PollResults,
 ): string | undefined {
@@ -185,7 +185,7 @@ function describeProblem(
  * and from this client. The gossip RTT alone would flag every member if the node that measured it were itself distant.
  */
 function describeDistance(
-  { id, rtt_ms }: MemberDetails,
+  { id, rtt_ms }: MemberRecord,
   { pool }: ClusterView,
   { nodes }: PollResults,
 ): string | undefined {

@@ -102,7 +102,7 @@ function toLoadBucket(bucket: mokv.v1.StatsBucket): LoadBucket {
     second,
     revision,
     loopDelayUs,
-    keysWritten: keysWritten ?? undefined,
+    keysWritten: keysWritten ?? 0,
     operations: operations.flatMap((one) => toOperationLoad(one) ?? []),
   };
 }

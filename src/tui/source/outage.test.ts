@@ -13,9 +13,15 @@ stallProofClockForFile();
 
 it('opens without a quorum on stale reads, and recovers by itself', async () => {
   const { client, store, shows, start } = dashboard();
+  const leaderless = {
+    role: 'candidate',
+    leaderId: '',
+    peers: [],
+    ready: false,
+    notReadyReason: 'no-leader',
+  };
   const healthy = new Map(client.statuses);
-  for (const [id, status] of healthy)
-    client.statuses.set(id, { ...status, role: 'candidate', leaderId: '', peers: [] });
+  for (const [id, status] of healthy) client.statuses.set(id, { ...status, ...leaderless });
   client.failures.set('range', 'hang');
   client.ageMs = 180_000;
   start();

@@ -11,6 +11,7 @@ function bucket(second: number, ...operations: readonly OperationLoad[]): LoadBu
     second,
     revision: 0,
     operations,
+    keysWritten: operations.reduce((sum, { count, errors }) => sum + count - errors, 0),
     loopDelayUs: second % 10,
   };
 }
@@ -86,12 +87,11 @@ describe('loadSummary', () => {
     });
   });
 
-  it('counts the keys that transactions write, or their requests on an older node', () => {
+  it('counts the keys that transactions write', () => {
     const transactions = bucket(999, sets(4, { kind: 'txn' }));
     const writtenOf = (one: LoadBucket) =>
       loadSummary(stateWith({ n1: [one] }), undefined, 1)?.keysWritten;
     expect(writtenOf({ ...transactions, keysWritten: 3084 })?.counts).toEqual([3084]);
-    expect(writtenOf(transactions)?.counts).toEqual([4]);
   });
 
   it('counts rejected retries as failures, and only while they last', () => {

@@ -101,7 +101,7 @@ export function loadSummary(
     kinds: kinds.map((kind) => ({ kind, counts: countsOf([kind]), ...ratesOf(bySecond, [kind]) })),
     all: ratesOf(bySecond, requestKinds),
     writes: ratesOf(bySecond, writeKinds),
-    keysWritten: throughputOf(bySecond, (one) => one.keysWritten ?? countOf(one, writeKinds)),
+    keysWritten: throughputOf(bySecond, (one) => one.keysWritten),
     reads: throughputOf(bySecond, (one) => countOf(one, ['get', 'range'])),
     failures: throughputOf(bySecond, (one) => sum(operationsOf([one], requestKinds), failuresOf)),
     p99sUs: bySecond.map((buckets) =>

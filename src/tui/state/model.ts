@@ -121,8 +121,8 @@ export interface LoadBucket {
   readonly revision: number;
   /** Omits operation kinds with no requests in this second. */
   readonly operations: readonly OperationLoad[];
-  /** Number of keys that the node set or deleted as the leader. Nodes of 0.3 and earlier do not report it. */
-  readonly keysWritten?: number | undefined;
+  /** Number of keys that the node set or deleted as the leader. */
+  readonly keysWritten: number;
   readonly loopDelayUs: number;
 }
 
@@ -134,7 +134,7 @@ export interface OperationLoad {
   readonly count: number;
   /** Operations that failed with a cluster error. */
   readonly errors: number;
-  /** Operations that failed because of their client, or that it gave up on. Nodes of 0.4 and earlier do not report it. */
+  /** Operations that failed because of their client, or that it gave up on. */
   readonly refused?: number | undefined;
   readonly p50Us: number;
   readonly p99Us: number;

@@ -52,6 +52,7 @@ it('shows no error rate while no request arrives', () => {
     second: exampleNowMs / 1000 + at + 1,
     revision: 48_213,
     operations: [],
+    keysWritten: 0,
     loopDelayUs: 0,
   }));
   const idle = ['n1', 'n2'].map((nodeId) => ({ type: 'load', nodeId, buckets }) as const);

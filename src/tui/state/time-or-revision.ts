@@ -3,7 +3,7 @@ import { tryParsePastTime } from '../../shared/time/past-time.ts';
 import type { DashboardState } from './state.ts';
 
 /**
- * A point in the change history, given as a time or a revision. Nodes of 0.2 and earlier record changes without
+ * A point in the change history, given as a time or a revision. Changes before cluster version 7 have no
  * timestamps, so times are mapped to revisions using the per-second statistics that nodes keep for 15 minutes.
  */
 

@@ -31,8 +31,6 @@ export function snapshotText(
     '',
     ...tableLines(
       nodeColumns({
-        isTerminal,
-        connectedId: cluster?.connectedId,
         commitIndex: cluster?.commitIndex ?? 0,
         nowMs: state.nowMs + state.stepMs,
         charset,

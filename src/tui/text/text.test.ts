@@ -45,7 +45,7 @@ describe('snapshotText', () => {
       'mokv top  prod > n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  ! n3 is not responding  writes 415/s p99 3.1ms  every 2s  READ-ONLY',
       '',
       'NODE  RAFT        GOSSIP   APPLIED  LAG  CONTACT    RTT  OPS/s  MEM  KEYS    UP  CERT  VER',
-      'n1*   * leader    alive      48213    0        -  0.4ms   1.2k  84M   20k  3d4h   21d  1.2.0',
+      'n1    * leader    alive      48213    0        -  0.4ms   1.2k  84M   20k  3d4h   21d  1.2.0',
       'n2      follower  alive      48213    0     12ms  0.9ms    640  84M   20k  3d4h   21d  1.2.0',
       'n3    ! follower  suspect    48102  111     2.1s    t/o      -    -     -     -     -  1.1.0  ! does not answer',
       '(n4)  ! -         alive          -    -        -      -      -    -     -     -     -  1.1.0  ! in gossip, not in raft',

@@ -22,7 +22,7 @@ export function reporters(events: readonly Report[]): readonly string[] {
   return [...new Set(events.flatMap(({ seenBy }) => seenBy))].sort();
 }
 
-/** Returns when a node that has lost its leader last heard from it. Nodes of 0.2 and earlier omit `silent_ms`. */
+/** Returns when a node that has lost its leader last heard from it. */
 export function lastContactMs(event: Report): number {
   return event.timeMs - (event.code === 'leader-lost' ? (event.silent_ms ?? 0) : 0);
 }

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { decodeEvent, encodeEvent } from '../../shared/events/event-codec.ts';
 import type { EventRow } from '../lists/events.ts';
 import { formatEntry } from './entry-text.ts';
 import { buildTimeline } from './timeline.ts';
@@ -53,21 +52,12 @@ it('measures the loss of quorum, and no other outage', () => {
   expect(outages.flatMap(({ fromMs, toMs }) => (toMs ? [toMs - fromMs] : []))).toEqual([16_543]);
 });
 
-it('builds the same timeline from the fields of a new node, without reading its text', () => {
-  const older = eventsOf(recorded);
-  const newer = older.map((row) => ({
-    ...row,
-    ...encodeEvent(decodeEvent(row) ?? expect.unreachable(row.text)),
-  }));
+it('builds the timeline from the fields, without reading the text', () => {
+  const events = eventsOf(recorded);
   const groups = (rows: EventRow[]) =>
     entriesOf(rows).map(({ tone, events }) => [tone, events.map(({ id }) => id)]);
-  expect(
-    entriesOf(newer)
-      .map(({ text }) => text)
-      .reverse(),
-  ).toEqual(timelineTexts(recorded));
-  expect(groups(newer.map((row) => ({ ...row, text: '?', cause: row.cause && '?' })))).toEqual(
-    groups(older),
+  expect(groups(events.map((row) => ({ ...row, text: '?', cause: row.cause && '?' })))).toEqual(
+    groups(events),
   );
 });
 
@@ -89,21 +79,15 @@ it("keeps an entry's ID as it grows", () => {
   expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost contact with leader n3' });
 });
 
-it('reports no exact outage when older nodes omit their last leader contact', () => {
-  const timeline = timelineTexts(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
-  expect(timeline).toContain('n2 is unreachable; n3 elected at 14:00:30');
-  expect(timeline).toContain('n1 elected at 14:02:13');
-});
-
 it('does not count the time for which one follower was cut off as an outage', () => {
   expect(
     timelineTexts([
-      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
-      '5000|n3|leader|no leader is known in term 2||term=2&leader=&silent_ms=1000',
-      '9000|n3|leader|n1 leads term 2||term=2&leader=n1',
-      '20000|n3|leader|no leader is known in term 2||term=2&leader=&silent_ms=1000',
-      '90000|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=100',
-      '90200|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+      '0|n2|leader|n1 leads term 2||code=leader-elected&leader=n1&term=2',
+      '5000|n3|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=1000',
+      '9000|n3|leader|n1 leads term 2||code=leader-elected&leader=n1&term=2',
+      '20000|n3|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=1000',
+      '90000|n2|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=100',
+      '90200|n2|leader|n2 leads term 3|a majority voted for it|code=leader-elected&leader=n2&term=3',
     ]),
   ).toEqual([
     'n1 is the leader',
@@ -116,12 +100,12 @@ it('does not count the time for which one follower was cut off as an outage', ()
 it('ignores stale heartbeats reported by a paused follower', () => {
   expect(
     timelineTexts([
-      '0|n1,n2|leader|n1 leads term 2||term=2&leader=n1',
-      '5000|n1|step-down|n1 leads no more|no quorum answered within the lease|term=2',
-      '5000|n1|leader|no leader is known in term 2||term=2&leader=&silent_ms=500',
-      '25900|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=50',
-      '25900|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
-      '26000|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+      '0|n1,n2|leader|n1 leads term 2||code=leader-elected&leader=n1&term=2',
+      '5000|n1|step-down|n1 leads no more|no quorum answered within the lease|code=stepped-down&node=n1&term=2',
+      '5000|n1|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=500',
+      '25900|n2|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=50',
+      '25900|n2|election|n2 stands for election in term 2|nothing was heard of a leader|code=campaigning&node=n2&term=2',
+      '26000|n2|leader|n2 leads term 3|a majority voted for it|code=leader-elected&leader=n2&term=3',
     ]),
   ).toEqual([
     'n1 is the leader',
@@ -133,10 +117,10 @@ it('ignores stale heartbeats reported by a paused follower', () => {
 it('omits a duration reported only by a lagging node', () => {
   expect(
     timelineTexts([
-      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
-      '9000|n2|alarm|it is behind||kind=behind&state=raised',
-      '9020|n2|leader|no leader is known in term 2||term=2&leader=&silent_ms=6',
-      '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+      '0|n2|leader|n1 leads term 2||code=leader-elected&leader=n1&term=2',
+      '9000|n2|alarm|it is behind||code=alarm-raised&message=it+is+behind&kind=behind&state=raised',
+      '9020|n2|leader|no leader is known in term 2||code=leader-lost&term=2&leader=&silent_ms=6',
+      '9100|n2|leader|n2 leads term 3|a majority voted for it|code=leader-elected&leader=n2&term=3',
     ]),
   ).toContain('n2 elected at 14:00:09');
 });
@@ -144,10 +128,10 @@ it('omits a duration reported only by a lagging node', () => {
 it('does not report a restarted leader as unreachable', () => {
   expect(
     timelineTexts([
-      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
-      '7000|n1|start|n1 started, mokv 0.3.0',
-      '9000|n2|election|n2 stands for election in term 2|nothing was heard of a leader|term=2',
-      '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+      '0|n2|leader|n1 leads term 2||code=leader-elected&leader=n1&term=2',
+      '7000|n1|start|n1 started, mokv 0.6.0||code=started&node=n1&build=0.6.0',
+      '9000|n2|election|n2 stands for election in term 2|nothing was heard of a leader|code=campaigning&node=n2&term=2',
+      '9100|n2|leader|n2 leads term 3|a majority voted for it|code=leader-elected&leader=n2&term=3',
     ]),
   ).toEqual(['n1 is the leader', 'n1 started', 'n2 elected at 14:00:09']);
 });
@@ -175,9 +159,9 @@ it('says that a link came back, not a node, if only one node had missed it', () 
 it('gives the time without a leader if only a follower remembers the election', () => {
   expect(
     timelineTexts([
-      '0|n2|leader|n1 leads term 4||term=4&leader=n1',
-      '9000|n2|leader|no leader is known in term 4||term=4&leader=&silent_ms=1000',
-      '66000|n2|leader|n3 leads term 5||term=5&leader=n3',
+      '0|n2|leader|n1 leads term 4||code=leader-elected&leader=n1&term=4',
+      '9000|n2|leader|no leader is known in term 4||code=leader-lost&term=4&leader=&silent_ms=1000',
+      '66000|n2|leader|n3 leads term 5||code=leader-elected&leader=n3&term=5',
     ]),
   ).toContain('n3 is the leader; n2 had none for 58 s');
 });
@@ -185,9 +169,9 @@ it('gives the time without a leader if only a follower remembers the election', 
 it('does not say that the replacement of a removed node started again', () => {
   expect(
     timelineTexts([
-      '0|n1|start|n1 started, mokv 0.3.0',
+      '0|n1|start|n1 started, mokv 0.6.0||code=started&node=n1&build=0.6.0',
       '60000|n2,n3|configuration|n1 was removed||code=member-removed&node=n1&index=9',
-      '90000|n1|start|n1 started, mokv 0.3.0',
+      '90000|n1|start|n1 started, mokv 0.6.0||code=started&node=n1&build=0.6.0',
     ]),
   ).toEqual(['n1 started', 'n1 was removed', 'n1 started']);
 });
@@ -195,14 +179,14 @@ it('does not say that the replacement of a removed node started again', () => {
 it('counts repeats, clears alarms, and passes unknown events through', () => {
   expect(
     timelineTexts([
-      '1|n1|denied|user "a" was denied Get||peer=h:1&user=a',
-      '2|n1|denied|user "b" was denied Get||peer=h:1&user=b',
-      '3|n2|denied|user "a" was denied Set||peer=h:1&user=a',
+      '1|n1|denied|user "a" was denied Get||code=call-denied&user=a&method=Get&peer=h:1',
+      '2|n1|denied|user "b" was denied Get||code=call-denied&user=b&method=Get&peer=h:1',
+      '3|n2|denied|user "a" was denied Set||code=call-denied&user=a&method=Set&peer=h:1',
       '4|n1|slow|a write took 600 ms',
       '5|n1|slow|a write took 700 ms',
       '6|n1|eclipse|it is dark|the moon',
-      '1000|n2|alarm|its disk is slow||kind=disk-slow&state=raised',
-      '9000|n2|alarm|ended: its disk is slow||kind=disk-slow&state=ended',
+      '1000|n2|alarm|its disk is slow||code=alarm-raised&message=its+disk+is+slow&kind=disk-slow&state=raised',
+      '9000|n2|alarm|ended: its disk is slow||code=alarm-cleared&message=its+disk+is+slow&kind=disk-slow&state=ended',
     ]),
   ).toEqual([
     'user "b" was denied Get',

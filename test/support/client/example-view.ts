@@ -1,5 +1,6 @@
 import { mokv } from '../../../src/api/gen/messages.js';
 import type { ClusterView } from '../../../src/client/health/cluster-view.ts';
+import { completeStatus } from './complete-status.ts';
 
 export const now = Date.UTC(2026, 0, 1);
 export const dayMs = 86_400_000;
@@ -20,6 +21,7 @@ export const peer = (number: number, more: mokv.v1.IPeerProgress = {}) => ({
   state: 'pipeline',
   matchIndex: 5000,
   lastContactMs: 10,
+  behind: false,
   ...more,
 });
 export const member = (number: number, more: mokv.v1.IPoolMember = {}) => ({
@@ -59,9 +61,9 @@ export function viewOf(change: Partial<ClusterFixture>): ClusterView {
   const fixture: ClusterFixture = { status, pool, nodes, ...change };
   const seen = Object.entries(fixture.nodes);
   return {
-    status: mokv.v1.StatusResponse.create(fixture.status),
+    status: completeStatus(fixture.status),
     pool: fixture.pool && mokv.v1.MembersResponse.create(fixture.pool),
-    nodes: new Map(seen.map(([id, one]) => [id, mokv.v1.StatusResponse.create(one)])),
+    nodes: new Map(seen.map(([id, one]) => [id, completeStatus(one)])),
     now,
   };
 }

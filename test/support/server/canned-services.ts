@@ -13,6 +13,7 @@ import {
   serverStream,
   unary,
 } from '../../../src/node/server/grpc/rpc.ts';
+import { completeStatus } from '../client/complete-status.ts';
 
 const requires = { type: 'authenticated' } as const;
 const { SERVING, NOT_SERVING } = grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -42,7 +43,7 @@ export abstract class CannedServices {
     return [
       respond(kvService.getServers, () => ({ servers: this.servers })),
       respond(healthService.check, () => ({ status: this.isReady ? SERVING : NOT_SERVING })),
-      respond(clusterService.status, () => this.status),
+      respond(clusterService.status, () => completeStatus(this.status)),
       respond(clusterService.transferLeadership, ({ targetId }) => ({
         leaderId: targetId || 'n2',
       })),

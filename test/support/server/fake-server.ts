@@ -130,8 +130,6 @@ export class FakeServer extends CannedServices {
   isMoekv = false;
   /** With `isMoekv`, whether List includes keys. mökv itself lists only values. */
   listsKeys = true;
-  /** Emulates the first release, which ignores search filters in range requests. */
-  isReleased = false;
   readonly #cluster: FakeCluster | undefined;
   readonly #credentials: TlsCredentials | undefined;
   readonly #sockets = new Set<{ destroy(): void }>();
@@ -306,16 +304,6 @@ export class FakeServer extends CannedServices {
     path: string,
     codec: MessageCodec<Request, Response>,
   ): MessageCodec<Request, Response> {
-    if (path === keysService.range.path) {
-      return {
-        ...codec,
-        deserialize: (bytes) =>
-          Object.assign(
-            codec.deserialize(bytes) as Request & object,
-            this.isReleased && { match: null, valueContains: '' },
-          ),
-      };
-    }
     if (path === kvService.list.path) {
       return {
         ...codec,

@@ -383,6 +383,7 @@ function exampleBuckets(perSecond: number): readonly LoadBucket[] {
           ? [{ kind: 'range', count: 2, errors: 1, p50Us: 900, p99Us: 2000, maxUs: 2000 } as const]
           : []),
       ],
+      keysWritten: count,
       loopDelayUs: 4200,
     };
   });

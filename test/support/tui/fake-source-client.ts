@@ -10,6 +10,7 @@ import type {
 import { MokvError } from '../../../src/shared/errors.ts';
 import { compilePattern } from '../../../src/shared/keys/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
+import { completeStatus } from '../client/complete-status.ts';
 
 /** An injected failure. 'hang' makes the call hang until its deadline. */
 type Failure = MokvError | 'hang' | undefined;
@@ -110,17 +111,17 @@ export class FakeSourceClient implements SourceClient {
   readonly cluster: SourceClient['cluster'] = {
     status: async (call = {}) => {
       await this.#answer('status', '', call);
-      return mokv.v1.StatusResponse.create(this.statuses.get(this.connected));
+      return completeStatus(this.statuses.get(this.connected));
     },
     leaderStatus: async (call) => {
       await this.#answer('leaderStatus', '', call);
       const leader = [...this.statuses.values()].find(({ role }) => role === 'leader');
-      return mokv.v1.StatusResponse.create(leader);
+      return completeStatus(leader);
     },
     statusAt: async (address, call) => {
       const id = idAt(address);
       await this.#answer('statusAt', id, call);
-      return mokv.v1.StatusResponse.create(this.statuses.get(id));
+      return completeStatus(this.statuses.get(id));
     },
     events: (_request, { at, signal } = {}) =>
       this.#stream('events', idOf(at), this.eventFeeds.get(idOf(at)), signal),
@@ -258,6 +259,7 @@ const clusterStatus = {
   leaderId: 'n1',
   leaderAddr: '10.0.0.1:8400',
   version: '1.2.0',
+  ready: true,
   ...{ term: 2, commitIndex: 9, appliedIndex: 9, lastIndex: 9 },
   servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: addressOf(id), voter: true })),
 };

@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { unsupportedServerError } from '../../../client/unsupported-server.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { redactSecrets } from '../../../shared/text/secret-text.ts';
@@ -165,13 +166,11 @@ async function testAccess(run: Run, user: string, action: string, object = ''): 
 async function explainAccess(run: Run, user: string, action: string, object = ''): Promise<void> {
   const query = { user, action, object };
   const response = await withClient(run, ({ access }, call) => access.explain(query, call));
-  const { allowed, roles, rules, nearest, grant, grantCommand, partialRules } = response;
+  const { allowed, roles, rules, origins, nearest, grant, grantCommand, partialRules } = response;
   const isPartial = partialRules.length > 0;
   const verdict = isPartial
     ? formatPartialVerdict(query)
     : formatVerdict(query, allowed ? 'may' : 'may not');
-  // Nodes of 0.2 and earlier report no origins or grant command, because all their rules come from the file.
-  const origins = rules.map((_, index) => response.origins[index] ?? 'file');
   // When piped, rules from the policy file are printed verbatim, without their origin.
   const rule = rules.map((line, index) =>
     run.stdout.isTTY || origins[index] !== 'file' ? `${line}  (${origins[index]})` : line,
@@ -209,6 +208,7 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
   const response = await withClient(run, ({ access }, call) =>
     access.whoCanAndWhy({ action, object }, call),
   );
+  if (/[/*]$/.test(object) && !response.isPrefix) throw unsupportedServerError();
   const items = allowedUsers(response);
   const partial = items.filter((one) => one.partial).map(({ user }) => user);
   const columns = ['USER', 'RULES IN', ...(partial.length > 0 ? ['KEYS'] : [])];
@@ -225,12 +225,6 @@ async function listWhoCan(run: Run, action: string, object = ''): Promise<void> 
     const note = formatPartialVerdict({ user: partial.join(', '), action, object });
     await printNote(run, note, 'add -o table to see which keys');
   }
-  // Nodes of 0.3 and earlier do not evaluate the object as a prefix.
-  if (/[/*]$/.test(object) && !response.isPrefix)
-    await printWarning(
-      run,
-      `the server is too old to list users with access to only part of ${quoted(object)}`,
-    );
 }
 
 function allowedUsers({ users, origins, partial }: mokv.v1.WhoCanResponse): AllowedUser[] {

@@ -1,6 +1,7 @@
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { computeAgreement } from '../../../client/health/agreement.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { unsupportedServerError } from '../../../client/unsupported-server.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { diffLines } from '../../../shared/text/diff-lines.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
@@ -8,13 +9,7 @@ import { withClient } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { isJson, printWarning, writeLines } from '../../framework/output/output.ts';
-import {
-  callEach,
-  printOutcomes,
-  requireMember,
-  successesOf,
-  throwFailure,
-} from '../shared/call-nodes.ts';
+import { callEach, printOutcomes, requireMember, throwFailure } from '../shared/call-nodes.ts';
 import {
   commitPolicy,
   differenceLines,
@@ -94,25 +89,13 @@ async function planSync(
   const nodes = await readPolicies(run, client, call);
   const source = await chooseSource(run, nodes, run.options.from);
   const steps = nodes.map((node) => planStep(node, source));
-  const outcomes = await callEach(steps, (step) => {
+  const outcomes = await callEach(steps, async (step) => {
     const expectedDigest = differs(step) ? digestToValidate(step) : '';
     const request = { ...step.wanted, expectedDigest, validateOnly: true };
-    return client.access.setPolicy(request, { ...call, at: step.at });
+    const { modelTaken } = await client.access.setPolicy(request, { ...call, at: step.at });
+    if (request.model !== undefined && !modelTaken) throw unsupportedServerError();
   });
   throwFailure(outcomes);
-  // Nodes of release 0.1 ignore the model.
-  const old = successesOf(outcomes).find(
-    ({ answer }, index) => steps[index]?.wanted.model !== undefined && !answer.modelTaken,
-  );
-  if (old !== undefined) {
-    throw new MokvError(
-      'UNIMPLEMENTED',
-      `${old.id} has a different model, and its version does not support updating the model remotely`,
-      {
-        hint: `copy the model file from ${source.id} to that node, or upgrade the node first`,
-      },
-    );
-  }
   return { source, steps };
 }
 

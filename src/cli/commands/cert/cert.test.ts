@@ -256,7 +256,9 @@ describe('mokv cert revoke', () => {
     const { serial } = await inspected('alice-client.pem');
     expect(await cert(['revoke', inHome('alice-client.pem')])).toMatchObject({
       exit: 0,
-      stdout: expect.stringContaining(`revoked ${serial}\nmade ${inHome('crl.pem')}: list 1 with`),
+      stdout: expect.stringContaining(
+        `added ${serial} to the CRL\nmade ${inHome('crl.pem')}: list 1 with`,
+      ),
       stderr: expect.stringContaining('not revoked in the cluster'),
     });
     const again = await cert(['revoke', '0A:bc', inHome('alice-client.pem'), '--days', '7', '-j']);

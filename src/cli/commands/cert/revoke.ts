@@ -169,7 +169,7 @@ async function report(run: Run, result: Report): Promise<void> {
   const lines = [
     ...revocations.flatMap(({ serial }) => (serial === null ? [] : `revoked ${serial}`)),
     ...tokens.map((id) => `revoked token ${id}`),
-    ...(list ? crlLines(run, list, result) : []),
+    ...(list ? crlLines(list, result) : []),
   ];
   if (lines.length > 0 || enforced)
     await printResult(run, {
@@ -201,21 +201,14 @@ function describeEffects(revocations: readonly RevocationRecord[]): string[] {
   );
 }
 
-function crlLines(
-  { stdout }: Run,
-  list: CrlRecord,
-  { enforced, revocations, targets }: Report,
-): string[] {
+function crlLines(list: CrlRecord, { enforced, revocations, targets }: Report): string[] {
   const listedOnly = list.revoked.filter(
     (serial) => !revocations.some((one) => one.serial === serial),
   );
   const servers = targets.filter(({ certificate }) => certificate?.checkHost(anyServerName));
   const due = formatDate(new Date(list.next_update));
   return [
-    // Scripts that maintain a CRL parse the piped form.
-    ...listedOnly.map((serial) =>
-      stdout.isTTY ? `added ${serial} to the CRL` : `revoked ${serial}`,
-    ),
+    ...listedOnly.map((serial) => `added ${serial} to the CRL`),
     `made ${list.file}: list ${list.number} with ${count(list.serials.length, 'certificate')}, the next one is due on ${due}`,
     enforced
       ? 'this revocation is already in effect; copy the CRL only to nodes that set tls-crl-file'

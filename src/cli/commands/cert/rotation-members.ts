@@ -66,17 +66,11 @@ export async function surveyMembers(
   };
 }
 
-function rejectUnsuitable({ id, failure }: NodeFailure): void {
+function rejectUnsuitable({ failure }: NodeFailure): void {
   const byHand = 'to copy the files to the nodes yourself, pass --offline';
-  // Nodes of 0.3 and earlier cannot rotate the CA themselves.
-  if (failure.code === 'UNIMPLEMENTED')
-    throw wrapError(failure, {
-      message: `${id} runs an older version of mokv`,
-      hint: `upgrade ${id}; ${byHand}`,
-    });
   if (failure.code === 'CONDITION_FAILED')
     throw wrapError(failure, { hint: `${failure.hint}; ${byHand}` });
-  if (failure.code === 'PERMISSION_DENIED' || failure.code === 'CANCELLED') throw failure;
+  if (['PERMISSION_DENIED', 'CANCELLED', 'UNIMPLEMENTED'].includes(failure.code)) throw failure;
 }
 
 async function requireSameAuthority(

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { pendingReason } from './rotation-progress.ts';
 
 it.each([
-  [{}, 'does not tell which CAs it trusts: it runs an older mokv'],
   [{ tlsFiles: [{ use: 'peer', authorities: ['x'] }] }, 'trusts no CA of this directory'],
   [{ tlsFiles: [{ refusal: 'empty' }] }, 'refuses its files: empty'],
   [{ tlsFiles: [{}], revocations: { refusal: 'empty' } }, 'refuses its files: empty'],

@@ -79,14 +79,12 @@ export function pendingReason(
   goal: RotationTarget,
 ): string | null {
   const { tlsFiles, revocations } = status;
-  // Nodes of release 0.1 do not report their TLS files.
-  if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
   const refusal = rejectedTlsFiles(status)[0]?.reason ?? revocations?.refusal;
   if (refusal) return `refuses its files: ${refusal}`;
   // Check only the TLS files that trust a CA from the certificate directory being rotated. A node may use an unrelated
   // CA for its client or peer connections.
   const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
-  const managed = tlsFiles.filter(({ authorities }) =>
+  const managed = (tlsFiles ?? []).filter(({ authorities }) =>
     authorities?.some((one) => own.includes(one)),
   );
   if (managed.length === 0) return 'trusts no CA of this directory';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { completeStatus } from '../../../../test/support/client/complete-status.ts';
 import * as example from '../../../../test/support/client/example-view.ts';
-import { mokv } from '../../../api/gen/messages.js';
+import type { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../../../client/health/assess.ts';
 import { renderChecks } from './check.ts';
 import { clusterChecks, type Thresholds, worstOf } from './cluster-checks.ts';
@@ -154,7 +155,12 @@ describe('clusterChecks', () => {
       {},
       'warning the peer certificate files on n1 were rejected; the previous ones remain active',
     ],
-    ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1 (replaying)'],
+    [
+      'a node that is not ready',
+      { ready: false, notReadyReason: 'replaying' },
+      {},
+      'warning not ready: n1 (replaying)',
+    ],
     ['an alarm', { alarms: [{ severity: 'warning', message: 'slow' }] }, {}, 'warning n1: slow'],
     [
       'a critical alarm among others',
@@ -187,10 +193,10 @@ describe('clusterChecks', () => {
     const nodes = new Map(
       Object.entries(digests).map(([id, digest]) => {
         const accessRules = { digest: digest[0] ?? '', refusal: digest.slice(1), hasAdmin: true };
-        return [id, mokv.v1.StatusResponse.create({ ...healthy, nodeId: id, accessRules })];
+        return [id, completeStatus({ ...healthy, nodeId: id, accessRules })];
       }),
     );
-    const status = mokv.v1.StatusResponse.create(healthy);
+    const status = completeStatus(healthy);
     const checks = clusterChecks(assess({ status, pool: undefined, nodes, now }), thresholds);
     const check = checks.find(({ name }) => name === 'access');
     expect(`${check?.state} ${check?.text}`).toBe(expected);
@@ -204,7 +210,12 @@ describe('clusterChecks', () => {
 
 describe('renderChecks', () => {
   it('renders one Nagios line, most severe first', () => {
-    const checks = checksOf({ ready: false, drained: true, peers: peers(100, 3000, 100, 9400) });
+    const checks = checksOf({
+      ready: false,
+      drained: true,
+      notReadyReason: 'drained',
+      peers: peers(100, 3000, 100, 9400),
+    });
     expect(renderChecks(checks, 'nagios')).toBe(
       'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n2 has not responded for 3.0s; n3 has not responded for 9.4s; not ready: n1 (drained)' +
         ' | leader=1 quorum=1 voters=3 lag=0 contact=9400 certificate=30 ready=0 access=0 audit=0 alarms=0\n',
@@ -235,7 +246,7 @@ function checksOf(
   differences: mokv.v1.IStatusResponse,
   given: Partial<Thresholds & { certWarn: number }> = {},
 ) {
-  const status = mokv.v1.StatusResponse.create({ ...healthy, ...differences });
+  const status = completeStatus({ ...healthy, ...differences });
   const nodes = new Map([[status.nodeId, status]]);
   return clusterChecks(
     assess({ status, pool: undefined, nodes, now, certWarnMs: given.certWarn }),

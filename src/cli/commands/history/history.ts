@@ -2,8 +2,6 @@ import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { RetentionRule } from '../../../client/keys/retention-client.ts';
 import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { orFailure } from '../../../shared/failures.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -122,9 +120,7 @@ async function findTruncations(
   const [cutKey] = cutKeys;
   if (completeFrom === 1 && cutKey === undefined) return [];
   const note = `changes before revision ${completeFrom} have been compacted`;
-  // Servers of 0.2 and earlier have no retention rules.
-  const rules = await orFailure(client.retention.list(call), ['UNIMPLEMENTED']);
-  if (rules instanceof MokvError) return [{ note, hint: undefined }];
+  const rules = await client.retention.list(call);
   const ruleOf = (key: string) => rules.findLast(({ prefix }) => key.startsWith(prefix));
   const truncations: TruncationWarning[] = [];
   if (completeFrom > 1) {

@@ -1,5 +1,5 @@
 import type { Assessment } from '../../../client/health/assess.ts';
-import type { MemberDetails } from '../../../client/health/members.ts';
+import type { MemberRecord } from '../../../client/health/members.ts';
 import { toleranceText } from '../../../client/health/quorum.ts';
 import { formatDays, formatRtt, formatShortDuration } from '../../../shared/text/quantity.ts';
 
@@ -20,7 +20,7 @@ export const memberColumns = [
 /**
  * Returns a member's table row. The leader is marked with *, and nodes outside the configuration are in parentheses.
  */
-export function memberCells(member: MemberDetails, { now, status }: Assessment): string[] {
+export function memberCells(member: MemberRecord, { now, status }: Assessment): string[] {
   const { raft, match_index, lag, rtt_ms, certificate_expiry_ms, problem } = member;
   return [
     nameText(member),
@@ -37,12 +37,12 @@ export function memberCells(member: MemberDetails, { now, status }: Assessment):
   ];
 }
 
-function nameText({ id, raft }: MemberDetails): string {
+function nameText({ id, raft }: MemberRecord): string {
   if (raft === null) return `(${id})`;
   return raft === 'leader' ? `${id}*` : id;
 }
 
-function contactText({ id, contact_ms }: MemberDetails, { peers }: Assessment['status']): string {
+function contactText({ id, contact_ms }: MemberRecord, { peers }: Assessment['status']): string {
   if (contact_ms !== null) return formatShortDuration(contact_ms);
   return peers.some((peer) => peer.id === id) ? 'never' : '-';
 }

@@ -94,7 +94,7 @@ describe('a directory', () => {
   });
 });
 
-it('writes an output with a trailing slash as a file, as 0.3 did', async () => {
+it('writes an output with a trailing slash as a file', async () => {
   await expectRefusal('--prefix c/ --once --template ~/in:~/out/', 0, '[folder-as-file]');
   expect(read('out')).toBe('1');
 });

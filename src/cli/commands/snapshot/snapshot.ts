@@ -224,7 +224,7 @@ async function restore(
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
   await printRestored(run, contents, { lines: [text], record });
-  // Members of 0.2 and earlier cannot restore key versions.
+  // Restoring key versions needs cluster version 6.
   if (!response.keepsVersions) {
     await printWarning(
       run,

@@ -7,7 +7,7 @@ type Usage = Pick<mokv.v1.IStatusResponse, 'memory' | 'clients'>;
 /** Width available after the labels of `mokv status` on an 80-column terminal. */
 const columns = 67;
 
-/** Returns the memory and client lines of `mokv status`. Nodes of 0.3 and earlier don't report this data. */
+/** Returns the memory and client lines of `mokv status`. */
 export function usageFields({ memory, clients }: Usage): Record<keyof Usage, string[]> {
   return {
     memory: memory ? [poolText(memory), ...waitingTexts(memory)] : [],
@@ -115,9 +115,7 @@ export function usageSchemas({ z }: SchemaParts) {
     pending_writes: z.number().describe('writes waiting to be committed'),
   });
   return {
-    memory: memory
-      .nullable()
-      .describe('counters are cumulative since the node started; null for older nodes'),
-    clients: clients.nullable().describe('client usage on this node; null for older nodes'),
+    memory: memory.nullable().describe('counters are cumulative since the node started'),
+    clients: clients.nullable().describe('client usage on this node'),
   };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { mokv } from '../../../api/gen/messages.js';
+import { completeStatus } from '../../../../test/support/client/complete-status.ts';
+import type { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../../../client/health/assess.ts';
 import { formatStatus, statusRecord } from './status.ts';
 
@@ -13,6 +14,7 @@ const healthy: mokv.v1.IStatusResponse = {
   leaderId: 'n1',
   leaderAddr: '10.0.0.1:8400',
   term: 7,
+  electionTimeoutMs: 1000,
   commitIndex: 48_213,
   appliedIndex: 48_213,
   lastIndex: 48_215,
@@ -133,7 +135,9 @@ describe('formatStatus', () => {
 
   it('does not count a voter that responds but cannot vote', () => {
     const leader = leaderOf(healthy.servers ?? [], () => 10);
-    leader.peers = leader.peers.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
+    leader.servers = leader.servers.map((one) =>
+      one.id === 'n3' ? { ...one, state: 'not-voting' } : one,
+    );
     expect(screenOf({}, leader)).toContain('2 of 3 voters can vote, needs 2, can lose 0 more');
     expect(statusRecord(leader, assessed(leader))).toMatchObject({
       quorum: { in_contact: 3, can_lose_now: 0 },
@@ -141,7 +145,7 @@ describe('formatStatus', () => {
   });
 
   it('does not report all voters as reachable without a leader', () => {
-    const status = mokv.v1.StatusResponse.create({ ...healthy, leaderContactMs: 10 });
+    const status = completeStatus({ ...healthy, leaderContactMs: 10 });
     const leaderless = formatStatus(status, assessed(status));
     expect(leaderless.split('\n')[4]).toBe(
       'quorum:      3 voters, needs 2, failure tolerance unknown',
@@ -164,7 +168,7 @@ describe('formatStatus', () => {
 
 it('shows the alarms of the node', () => {
   const alarm = { kind: 'damaged-file', severity: 'critical', message: 'torn', remedy: 'fix it' };
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     ...healthy,
     alarms: [{ ...alarm, sinceMs: now }],
   });
@@ -182,7 +186,7 @@ it('shows the age of the latest backup, and nodes whose backup failed', () => {
     failure: 'backup-command exited with code 1',
     failingNodes: ['n3'],
   };
-  const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
+  const status = completeStatus({ ...healthy, backup });
   const lines = formatStatus(status, assessed(status)).split('\n');
   expect(lines.filter((line) => line.startsWith('backup'))).toEqual([
     'backup:      ! last backup 2h0m ago by n2, expected every 1h0m',
@@ -193,7 +197,7 @@ it('shows the age of the latest backup, and nodes whose backup failed', () => {
 
 it('has the same numbers in JSON', () => {
   const leader = leaderOf(healthy.servers ?? [], (id) => (id === 'n3' ? 5000 : 10));
-  const status = mokv.v1.StatusResponse.create(healthy);
+  const status = completeStatus(healthy);
   expect(statusRecord(status, { ...assessed(leader), findings: [] })).toMatchInlineSnapshot(`
     {
       "alarms": [],
@@ -289,7 +293,7 @@ it('has the same numbers in JSON', () => {
 });
 
 function screenOf(changes: mokv.v1.IStatusResponse, leader = healthyLeader(changes)): string {
-  const status = mokv.v1.StatusResponse.create({ ...healthy, ...changes });
+  const status = completeStatus({ ...healthy, ...changes });
   return formatStatus(status, assessed(leader ?? status));
 }
 
@@ -314,7 +318,7 @@ function leaderOf(
       ...(lastContactMs === undefined ? {} : { lastContactMs }),
     };
   });
-  return mokv.v1.StatusResponse.create({
+  return completeStatus({
     ...healthy,
     nodeId: 'n1',
     role: 'leader',
@@ -343,8 +347,8 @@ describe('memory usage', () => {
     ]);
   });
 
-  it('is null for an older node', () => {
-    const status = mokv.v1.StatusResponse.create(healthy);
+  it('is null if the node reports none', () => {
+    const status = completeStatus(healthy);
     expect(statusRecord(status, assessed(status))).toMatchObject({
       memory: null,
       clients: null,

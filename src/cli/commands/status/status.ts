@@ -97,8 +97,7 @@ export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessm
     cluster: { id: status.clusterId || null, version: status.clusterVersion || 1 },
     hold: versionHoldOf(assessment) ?? null,
     term: status.term,
-    // Nodes of 0.2 and earlier always use the default, and do not report it.
-    election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
+    election_timeout_ms: status.electionTimeoutMs,
     quorum: contactRecord(assessment),
     log: {
       commit_index: status.commitIndex,

@@ -60,7 +60,7 @@ function stateText(enabled: boolean): string {
 async function printStatus(run: Run): Promise<void> {
   const outcomes = await callEveryNode(run, async ({ access }, call) => {
     const { takesTokens: enabled, hasClientAuth } = await access.whoAmI(call);
-    const configured = hasClientAuth ?? true;
+    const configured = hasClientAuth ?? false;
     const text = `${stateText(enabled)}${configured ? ' by client-auth' : ''}`;
     return { text, record: { enabled, configured } };
   });
@@ -77,8 +77,7 @@ async function switchTokens(
     access.whoAmI({ ...call, perfDeadline: performance.now() + limits.responseTimeoutMs }),
   );
   const overridden = successesOf(outcomes)
-    // A node of release 0.3 doesn't report the setting, but accepts tokens only because of it.
-    .filter(({ answer }) => answer.hasClientAuth ?? answer.takesTokens)
+    .filter(({ answer }) => answer.hasClientAuth)
     .flatMap(({ id, answer }) => (answer.takesTokens === enabled ? [] : id));
   const names = overridden.join(', ');
   const conflict = `the client-auth setting keeps tokens ${stateText(!enabled)} on ${names}`;

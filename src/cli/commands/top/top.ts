@@ -99,7 +99,7 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
   // Load Ink before polling starts, because loading blocks the event loop. On a busy machine, in-flight polls would
   // time out and show healthy nodes as down.
   if (mode === 'screen') await import('../../../tui/run-screen.tsx');
-  const store = await createStore(run, mode);
+  const store = await createStore(run);
   await withMonitoringClient(run, async (client) => {
     using shutdown = new LinkedAbortController(run.signal);
     const { signal } = shutdown;
@@ -127,17 +127,14 @@ async function runTop(run: Run<typeof flags>): Promise<void> {
   });
 }
 
-async function createStore(run: Run<typeof flags>, mode: TopMode): Promise<DashboardStore> {
+async function createStore(run: Run<typeof flags>): Promise<DashboardStore> {
   const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
   const isDev = run.dashboardHost?.type === 'dev' || connection.endpoints.source === devSource;
-  // In text modes, fall back to the endpoint as the cluster name, because scripts parse it from the first line.
-  const fallbackName =
-    mode === 'screen' ? (isDev ? 'dev' : '') : (connection.endpoints.value[0] ?? '');
   const store = createDashboardStore(
     initialState({
       setup: {
-        clusterName: shownContext(connection) ?? fallbackName,
+        clusterName: shownContext(connection) ?? (isDev ? 'dev' : ''),
         place: describeConnection(connection),
         isProduction: connection.production,
         charset: options.ascii ? 'ascii' : detectCharset(environment),

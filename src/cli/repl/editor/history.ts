@@ -71,8 +71,8 @@ export function historyPath(environment: Environment): string | undefined {
 }
 
 /**
- * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes secrets saved by
- * 0.2 and earlier.
+ * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes stored entries that
+ * contain secrets.
  */
 async function readEntries(path: string): Promise<string[]> {
   const file = await readSmallFile(path, { bytesMax: limits.fileBytesMax }).catch(

@@ -97,7 +97,7 @@ it('does not quote operators in the history file', () => {
 describe('a script', () => {
   const node = nodeForEachTest();
 
-  it('accepts keys that look like shell syntax, with a warning, as 0.3 did', async () => {
+  it('accepts keys that look like shell syntax, with a warning', async () => {
     const stdin = 'set job& 1\nset job| 2\nset other 3\ndelete job| other -q\n';
     const { exit, stderr } = await node.run('repl', { stdin });
     expect([exit, stderr.match(/\[shell-syntax\]/g)?.length]).toEqual([0, 3]);

@@ -18,7 +18,7 @@ import {
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { isLeaderUnreachable, memberStatuses } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
-import type { MemberDetails } from '../members.ts';
+import type { MemberRecord } from '../members.ts';
 import { speaksForQuorum } from '../quorum.ts';
 
 const limits = {
@@ -45,7 +45,7 @@ export function* handshakeFindings(facts: HealthContext): Findings {
 
 function explainHandshake(
   facts: HealthContext,
-  { id, state }: MemberDetails,
+  { id, state }: MemberRecord,
   failure: MokvError,
 ): Pick<Finding, 'subjects' | 'what' | 'fix'> | undefined {
   const { nodeId, role, managed } = facts.status;

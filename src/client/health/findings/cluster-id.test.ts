@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { completeStatus } from '../../../../test/support/client/complete-status.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../assess.ts';
 
@@ -24,8 +25,7 @@ describe('clusterFindings', () => {
   });
 
   it.each([
-    [{ version: '0.3.0' }, 9, []],
-    [{ version: '0.3.0' }, 11, ['n2']],
+    [{ clusterVersionMax: null }, 11, ['n2']],
     [{ clusterVersionMax: 11 }, 11, []],
     [{ clusterVersionMax: 11 }, 12, ['n2']],
   ])('finds whether %j is too old for cluster version %i', (node, clusterVersion, expected) => {
@@ -36,17 +36,6 @@ describe('clusterFindings', () => {
     );
     expect(all.flatMap(({ subjects }) => subjects)).toEqual(expected);
   });
-
-  it('reports members that run an older version', () => {
-    const old = { nodeId: 'n2', version: '0.1.0' };
-    expect(found({ clusterVersion: 1 }, [], [old])).toMatchObject([
-      { severity: 'notice', what: 'no cluster ID can be assigned until you upgrade n2' },
-    ]);
-    expect(found({ clusterId: own, clusterVersion: 2 }, [], [old])).toMatchObject([
-      { severity: 'warning', what: "n2 cannot replicate this cluster's log" },
-    ]);
-    expect(found({}, [], [old])).toEqual([]);
-  });
 });
 
 /** Returns the findings for a gossip pool with one member per entry in `announced`. */
@@ -55,7 +44,7 @@ function found(
   announced: readonly (string | undefined)[],
   others: readonly mokv.v1.IStatusResponse[] = [],
 ) {
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     nodeId: 'n1',
     servers: [{ id: 'n1' }],
     ...fields,
@@ -64,7 +53,7 @@ function found(
     name: `n${index + 1}`,
     tags: { rpc_addr: `10.0.0.${index + 1}:8400`, ...(cluster === undefined ? {} : { cluster }) },
   }));
-  const nodes = [status, ...others.map((one) => mokv.v1.StatusResponse.create(one))];
+  const nodes = [status, ...others.map((one) => completeStatus(one))];
   return assess({
     status,
     pool: mokv.v1.MembersResponse.create({ members }),

@@ -6,8 +6,8 @@ const ids = ['n1', 'n2', 'n3'];
 
 it.each([
   ['are equal', 3000, [3000, 3000, 3000], undefined],
-  ['are the default, including on an older release', 1000, [1000, 0, 1000], undefined],
-  ['differ', 3000, [1500, 3000, 0], 'n1: 1.5s; n2: 3s; n3: 1s; n1 uses 3s'],
+  ['are the default', 1000, [1000, 1000, 1000], undefined],
+  ['differ', 3000, [1500, 3000, 1000], 'n1: 1.5s; n2: 3s; n3: 1s; n1 uses 3s'],
   ['differ only on an unreachable node', 3000, [1000, 1000], 'n1, n2: 1s; n1 uses 3s'],
 ])('doctor checks election timeouts that %s', (_, electionTimeoutMs, ownMs, evidence) => {
   const answers = ownMs.map((ownElectionTimeoutMs, at) =>

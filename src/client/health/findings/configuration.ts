@@ -1,4 +1,3 @@
-import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
 import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
@@ -48,10 +47,10 @@ function* versionFindings({ members }: HealthContext): Findings {
 
 /**
  * Reports nodes configured with different election timeouts. This is only a notice, because nodes adopt the longest
- * configured timeout (except in 0.2 and earlier).
+ * configured timeout.
  */
 function* timeoutFindings(facts: HealthContext): Findings {
-  const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
+  const inSeconds = (ms: number): string => `${ms / 1000}s`;
   const effective = inSeconds(facts.status.electionTimeoutMs);
   const { groups } = computeAgreement(
     new Map(memberStatuses(facts).map(([id, node]) => [id, inSeconds(node.ownElectionTimeoutMs)])),
@@ -87,31 +86,20 @@ function* auditFindings(facts: HealthContext): Findings {
 }
 
 /**
- * The highest cluster version that each release supports, since 0.3 and earlier do not report it. Release 0.2
- * identifies itself as 0.1.0.
- */
-const clusterVersionMaxByRelease: Readonly<Record<string, number>> = { '0.1.0': 5, '0.3.0': 9 };
-
-/**
  * Reports nodes whose release is too old for the cluster version. They reject the leader's log entries, so they also
  * appear to be empty or lagging.
  */
 export function* clusterVersionFindings({ status, nodes }: HealthContext): Findings {
-  const subjects = [...nodes].flatMap(([id, { version, clusterVersion, clusterVersionMax }]) => {
-    const max = clusterVersionMax ?? clusterVersionMaxByRelease[version] ?? status.clusterVersion;
-    // 0 means release 0.1, which predates cluster versions.
-    return clusterVersion === 0 || max < status.clusterVersion ? id : [];
-  });
-  if (status.clusterVersion === 0 || subjects.length === 0) return;
+  const subjects = [...nodes].flatMap(([id, { clusterVersionMax }]) =>
+    (clusterVersionMax ?? 0) < status.clusterVersion ? id : [],
+  );
+  if (subjects.length === 0) return;
   const names = subjects.join(', ');
-  const isHeldBack = status.clusterId === '';
   yield {
     code: 'version-too-old',
-    severity: isHeldBack ? 'notice' : 'warning',
+    severity: 'warning',
     subjects,
-    what: isHeldBack
-      ? `no cluster ID can be assigned until you upgrade ${names}`
-      : `${names} cannot replicate this cluster's log`,
+    what: `${names} cannot replicate this cluster's log`,
     evidence: `the release is too old; the cluster version is ${status.clusterVersion}`,
     fix: `upgrade ${names} to the same release as the other nodes`,
   };

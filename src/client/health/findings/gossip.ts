@@ -4,7 +4,7 @@ import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
 import { joinAlarmOf, memberStatuses } from '../cluster-view.ts';
 import type { Finding, Findings, HealthContext } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
-import { isPoolReliable, type MemberDetails } from '../members.ts';
+import { isPoolReliable, type MemberRecord } from '../members.ts';
 import { sharedCopies } from '../shared-copies.ts';
 import { backupAndWipeFix, wipeFix } from './contents.ts';
 import { copyFindings } from './shared-copies.ts';
@@ -75,7 +75,7 @@ function* keyFindings(facts: HealthContext): Findings {
   }
 }
 
-function otherCluster({ status, pool }: HealthContext, member: MemberDetails): Details | undefined {
+function otherCluster({ status, pool }: HealthContext, member: MemberRecord): Details | undefined {
   const { id, raft, gossip, announced_addr } = member;
   if (raft === null && gossip === 'failed') return undefined;
   const other = pool?.members.find(({ name }) => name === id)?.tags?.cluster;
@@ -95,7 +95,7 @@ function otherCluster({ status, pool }: HealthContext, member: MemberDetails): D
 
 function wrongAdvertisedPort(
   { members }: HealthContext,
-  { id, gossip_addr, announced_addr }: MemberDetails,
+  { id, gossip_addr, announced_addr }: MemberRecord,
 ): Details | undefined {
   if (members.length < 2 || gossip_addr === null || gossip_addr !== announced_addr)
     return undefined;
@@ -110,7 +110,7 @@ function wrongAdvertisedPort(
 /** Reports a disagreement between gossip and Raft about a member. */
 function poolMismatch(
   { pool, status, nodes }: HealthContext,
-  member: MemberDetails,
+  member: MemberRecord,
 ): Details | undefined {
   const { id, state, gossip, addr, announced_addr, gossip_addr } = member;
   if (gossip === null && state !== 'unreachable') {
@@ -151,7 +151,7 @@ function poolMismatch(
 }
 
 /** Reports a node that is in the gossip pool but not in the Raft configuration. */
-function nonMember(facts: HealthContext, member: MemberDetails): Details | undefined {
+function nonMember(facts: HealthContext, member: MemberRecord): Details | undefined {
   const { status, nodes } = facts;
   const { id, gossip, gossip_addr } = member;
   const { clusterId, servers = [] } = nodes.get(id) ?? {};
@@ -188,7 +188,7 @@ function nonMember(facts: HealthContext, member: MemberDetails): Details | undef
 /** Reports a node that asks to join, but that this client cannot reach or that knows why it cannot join. */
 function stuckJoiner(
   { pool, nodes, failures }: HealthContext,
-  { id, addr, gossip, gossip_addr }: MemberDetails,
+  { id, addr, gossip, gossip_addr }: MemberRecord,
 ): Details | undefined {
   const tags = pool?.members.find(({ name }) => name === id)?.tags;
   const cause = joinAlarmOf(nodes.get(id));
@@ -204,7 +204,7 @@ function stuckJoiner(
   };
 }
 
-function idleNonMember({ id, addr, gossip }: MemberDetails, evidence: string): Details {
+function idleNonMember({ id, addr, gossip }: MemberRecord, evidence: string): Details {
   const name = quoteOrPlaceholder(id, 'NAME');
   if (gossip === 'alive' && addr !== null) {
     return {

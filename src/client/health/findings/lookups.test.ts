@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { completeStatus } from '../../../../test/support/client/complete-status.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { unresolvedError } from '../../connection/connection-failure.ts';
 import { assess } from '../assess.ts';
@@ -6,7 +7,7 @@ import type { Observations } from '../finding.ts';
 
 /** Assesses a cluster in which only n1 responds, and cannot resolve `hosts`. */
 function findingsWith(hosts: readonly string[], observed: Partial<Observations> = {}) {
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     nodeId: 'n1',
     role: 'candidate',
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}.test:1`, voter: true })),
@@ -34,7 +35,7 @@ it("does not suggest data recover while a missing voter's name does not resolve"
 
 it('suspects the record of an unreachable member that gossip still hears', () => {
   const members = [{ name: 'n2', status: 'alive', tags: { rpc_addr: 'n2.test:1' } }];
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     nodeId: 'n1',
     role: 'leader',
     leaderId: 'n1',

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { completeStatus } from '../../../../test/support/client/complete-status.ts';
 import * as example from '../../../../test/support/client/example-view.ts';
-import { mokv } from '../../../api/gen/messages.js';
 import { assess } from '../assess.ts';
 
 it('a reachable voter that cannot vote does not add failure tolerance', () => {
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     nodeId: 'n1',
     role: 'leader',
     leaderId: 'n1',
@@ -26,7 +26,7 @@ it('a reachable voter that cannot vote does not add failure tolerance', () => {
 });
 
 it('reports a voter that is loading a snapshot and one that is not applying entries', () => {
-  const status = mokv.v1.StatusResponse.create({
+  const status = completeStatus({
     nodeId: 'n1',
     role: 'leader',
     leaderId: 'n1',
@@ -39,9 +39,7 @@ it('reports a voter that is loading a snapshot and one that is not applying entr
       { id: 'n3', matchIndex: 5000, lastContactMs: 10, behind: true, lagMs: 4200 },
     ],
   });
-  const nodes = new Map([
-    ['n3', mokv.v1.StatusResponse.create({ appliedIndex: 10, notReadyReason: 'behind' })],
-  ]);
+  const nodes = new Map([['n3', completeStatus({ appliedIndex: 10, notReadyReason: 'behind' })]]);
   const view = { status, pool: undefined, nodes, now: 0 };
   expect(assess(view).problems.map(({ what, evidence }) => `${what}|${evidence}`)).toEqual([
     'too few voters are healthy: reads and writes may block or fail|1 of 3 voters current, 2 needed; loading-snapshot: n2; behind: n3',

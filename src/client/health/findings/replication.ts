@@ -6,7 +6,7 @@ import { count, entriesText, formatShortDuration } from '../../../shared/text/qu
 import { isUnresolved } from '../../connection/connection-failure.ts';
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
-import { isEmptyVoter, isVoter, type MemberDetails } from '../members.ts';
+import { isEmptyVoter, isVoter, type MemberRecord } from '../members.ts';
 import { healthyVotersText, promotionNotes, quorumSeverity, speaksForQuorum } from '../quorum.ts';
 import type { RapidElections } from '../rapid-elections.ts';
 import { describeState } from '../states.ts';
@@ -38,7 +38,7 @@ export function* memberFindings(facts: HealthContext): Findings {
   }
 }
 
-function explainNonVoter(facts: HealthContext, member: MemberDetails): Omit<Finding, 'severity'> {
+function explainNonVoter(facts: HealthContext, member: MemberRecord): Omit<Finding, 'severity'> {
   const { id, lag } = member;
   if (!member.awaits_promotion) {
     return {
@@ -61,7 +61,7 @@ function explainNonVoter(facts: HealthContext, member: MemberDetails): Omit<Find
   };
 }
 
-function formatMemberTitle({ id, raft }: MemberDetails): string {
+function formatMemberTitle({ id, raft }: MemberRecord): string {
   return `${id}, ${raft === 'leader' ? 'the' : 'a'} ${raft},`;
 }
 
@@ -70,7 +70,7 @@ type Details = Pick<Finding, 'evidence' | 'fix'> & Partial<Finding>;
 /**
  * Returns the evidence and fix for a member's state, or undefined if the state is fine or covered by another finding.
  */
-function explainState(facts: HealthContext, member: MemberDetails): Details | undefined {
+function explainState(facts: HealthContext, member: MemberRecord): Details | undefined {
   const { id, state, addr, lag, applied_index } = member;
   const { role, commitIndex, leaderId, peers } = facts.status;
   const { lagMs } = peers.find((peer) => peer.id === id) ?? {};
@@ -123,7 +123,7 @@ function explainState(facts: HealthContext, member: MemberDetails): Details | un
 }
 
 /** Gossip uses IP addresses, so it still hears a member whose DNS record is wrong. */
-function staleRecordFix({ id, addr, gossip }: MemberDetails): string {
+function staleRecordFix({ id, addr, gossip }: MemberRecord): string {
   const host = parseHostPort(addr ?? '')?.host;
   if (gossip !== 'alive' || host === undefined || isIP(host) !== 0 || isLoopback(host)) return '';
   return `check that ${host} resolves to the current address of ${id}; otherwise, `;
@@ -131,7 +131,7 @@ function staleRecordFix({ id, addr, gossip }: MemberDetails): string {
 
 function lostMachineFix(
   { status, quorum }: HealthContext,
-  member: MemberDetails,
+  member: MemberRecord,
   remove: string,
 ): string {
   if (isVoter(member) && quorum.voters === 1)
@@ -142,7 +142,7 @@ function lostMachineFix(
 /**
  * Describes an unresponsive member. Includes this client's error, which distinguishes a dead process from a hung one.
  */
-function describeUnresponsive({ status, failures }: HealthContext, member: MemberDetails): string {
+function describeUnresponsive({ status, failures }: HealthContext, member: MemberRecord): string {
   const { id, addr, contact_ms, gossip } = member;
   const failure = failures?.get(id)?.message;
   if (status.role !== 'leader') return failure ?? `no response from ${addr}`;
@@ -191,8 +191,6 @@ export function* quorumFindings(facts: HealthContext): Findings {
 function rapidElectionsFinding({ members }: HealthContext, elections: RapidElections): Finding {
   const { observer, spanMs, firstTerm, lastTerm, leaders } = elections;
   const drained = idsOf(members.filter((member) => member.drained));
-  // Drained nodes of 0.5 and earlier hand the leadership back and forth.
-  const drainedLeaders = drained.filter((id) => leaders.includes(id));
   return {
     code: 'rapid-elections',
     severity: 'warning',
@@ -203,10 +201,7 @@ function rapidElectionsFinding({ members }: HealthContext, elections: RapidElect
       `${observer} saw ${elections.count} elections in ${formatShortDuration(spanMs)} ` +
       `(terms ${firstTerm} to ${lastTerm}), won by ${leaders.join(', ')}` +
       (drained.length > 0 ? `; drained: ${drained.join(', ')}` : ''),
-    fix:
-      drainedLeaders.length > 0
-        ? drainedLeaders.map((id) => `mokv node undrain ${id}`).join(' && ')
-        : "run 'mokv events --since 1m' to see the cause of each election; stop any script that requests transfers, or fix the node or link that fails",
+    fix: "run 'mokv events --since 1m' to see the cause of each election; stop any script that requests transfers, or fix the node or link that fails",
     check: 'leader',
   };
 }
@@ -265,7 +260,7 @@ function leaderFinding(facts: HealthContext): Finding {
   };
 }
 
-function unhealthyVoters({ members }: HealthContext): MemberDetails[] {
+function unhealthyVoters({ members }: HealthContext): MemberRecord[] {
   return members.filter((member) => isVoter(member) && !meetsLevel('healthy', member.state));
 }
 
@@ -276,7 +271,7 @@ function votersText(facts: HealthContext, counted = healthyVotersText(facts.quor
 }
 
 /** The members that answer this client, but not the node whose gossip list it has. */
-function cutOffMembers({ members, nodes }: HealthContext): MemberDetails[] {
+function cutOffMembers({ members, nodes }: HealthContext): MemberRecord[] {
   return members.filter(({ id, gossip }) => gossip === 'failed' && nodes.has(id));
 }
 
@@ -291,7 +286,7 @@ function contactText(facts: HealthContext): string | undefined {
 }
 
 /** Whether the member's host name does not resolve, either for this client or for the node that reported the status. */
-function hasNoAddress({ status, failures }: HealthContext, { id, addr }: MemberDetails): boolean {
+function hasNoAddress({ status, failures }: HealthContext, { id, addr }: MemberRecord): boolean {
   const failure = failures?.get(id);
   if (failure && isUnresolved(failure)) return true;
   return (status.lookups?.failed ?? []).some(({ host }) => addr?.startsWith(`${host}:`));

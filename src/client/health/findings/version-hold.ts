@@ -31,7 +31,6 @@ export function versionHoldOf(view: ClusterView): VersionHold | undefined {
     members.length === 0 && memberStatuses(view).every(([, node]) => canRaiseVersion(node));
   const unreachable = isUnexplained ? ids.filter((id) => !nodes.has(id)) : [];
   if (members.length + unreachable.length === 0) return undefined;
-  // A node of 0.5 and earlier names no release.
   const release = status.versionHold?.release ?? oldestReleaseFor(status.clusterVersion);
   return { members, unreachable, release };
 }

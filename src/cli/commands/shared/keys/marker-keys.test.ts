@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
 import { KvClient } from '../../../../client/kv-client.ts';
-import { MokvError } from '../../../../shared/errors.ts';
 
 const node = nodeForEachTest({ sharesClient: true });
 const stored = async () => (await node.run('list --values')).stdout;
@@ -55,24 +54,6 @@ it.each([
   expect(await stored()).toBe('m\tfull\n');
 });
 
-it('keeps a value that is written just before a batch marks its key on an older cluster', async () => {
-  const { set } = KvClient.prototype;
-  let isRacing = false;
-  using _spy = vi.spyOn(KvClient.prototype, 'set').mockImplementation(async function (
-    this: KvClient,
-    ...call
-  ) {
-    if (call[2]?.ifEmpty) throw new MokvError('INVALID_ARGUMENT', 'unknown condition');
-    if (isRacing) await set.call(node.kv, 'm', 'full');
-    return set.apply(this, call);
-  });
-  for (const _ of [1, 2])
-    expect(await node.run('batch', { stdin: marker })).toMatchObject({ exit: 0 });
-  isRacing = true;
-  expect(await node.run('batch', { stdin: marker })).toMatchObject({ exit: 2 });
-  expect(await stored()).toBe('m\tfull\n');
-});
-
 it('keeps a value that the same transaction writes, and reports a failed increment as such', async () => {
   for (const first of ['{op: set, key: m, value: v}', '{op: incr, key: m}'])
     expect(await node.run('txn', { stdin: `then: [${first}, ${marker}]` })).toMatchObject({
@@ -83,14 +64,6 @@ it('keeps a value that the same transaction writes, and reports a failed increme
     stderr: expect.stringContaining('64-bit integer'),
   });
   expect(await stored()).toBe('');
-});
-
-it('replays a request ID that an older client used for the marker', async () => {
-  const run = (stdin: string) => node.run('txn --request-id job', { stdin });
-  await run('then: [{op: set, key: m, value: ""}]');
-  await node.kv.set('m', 'full');
-  expect(await run(`then: [${marker}]`)).toMatchObject({ exit: 0, stdout: 'OK rev 1\n' });
-  expect(await stored()).toBe('m\tfull\n');
 });
 
 it('rewrites a marker at its revision, but erases no value there', async () => {

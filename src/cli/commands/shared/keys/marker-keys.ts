@@ -19,13 +19,6 @@ import { quoted } from '../../../../shared/text/quoted.ts';
 
 type Marker = Extract<AnyOperation, { readonly type: 'set' }> & { readonly ifEmpty: true };
 
-/**
- * Error codes that cause a write to be retried without the `ifEmpty` option. The first two come from 0.3 and earlier,
- * which don't support the option. ALREADY_EXISTS can mean that an earlier attempt sent the same request ID without
- * `ifEmpty`.
- */
-const unsupportedCodes = ['INVALID_ARGUMENT', 'UNIMPLEMENTED', 'ALREADY_EXISTS'] as const;
-
 export function isMarker(operation: AnyOperation): operation is Marker {
   return operation.type === 'set' && operation.ifEmpty === true;
 }
@@ -58,33 +51,9 @@ export async function setMarker(
     return client.set(key, value, { ...options, ifEmpty: false });
   }
   const success = [{ type: 'set', key, value, ifEmpty: true }] as const;
-  return writeMarkers(
-    client,
-    { compares: [], success, failure: [] },
-    { requestId, signal, perfDeadline },
-    (ifEmpty) =>
-      ifEmpty || requestId || condition
-        ? client.set(key, value, { ...options, ifEmpty })
-        : setWithOlderConditions(client, key, options),
-  );
-}
-
-/**
- * Emulates `ifEmpty` on 0.3 and earlier with up to two conditional writes: first "if the key is absent", then "if its
- * value is empty". Can't be used with a request ID, which identifies a single write.
- */
-async function setWithOlderConditions(
-  client: KvClient,
-  key: string,
-  options: SetOptions,
-): Promise<SetResult> {
-  const value = new Uint8Array(0);
-  for (const condition of [{ type: 'absent' }, { type: 'value', value }] as const) {
-    const written = client.set(key, value, { ...options, ifEmpty: false, condition });
-    const result = await orFailure(written, ['CONDITION_FAILED']);
-    if (!(result instanceof MokvError)) return result;
-  }
-  throw missingValueError(key);
+  const written = client.set(key, value, { ...options, ifEmpty: true });
+  const call = { requestId, signal, perfDeadline };
+  return explainFailedMarker(client, { compares: [], success, failure: [] }, call, written);
 }
 
 /**
@@ -96,40 +65,24 @@ export function txnWithMarkers(
   transaction: AnyTransaction,
   options: RequestOptions,
 ): Promise<TxnResult> {
-  const { compares, success, failure } = transaction;
-  if (![...success, ...failure].some(isMarker)) return client.txn(transaction, options);
-  return writeMarkers(client, transaction, options, (ifEmpty) => {
-    const adapt = (one: AnyOperation): AnyOperation => (isMarker(one) ? { ...one, ifEmpty } : one);
-    return client.txn(
-      { compares, success: success.map(adapt), failure: failure.map(adapt) },
-      options,
-    );
-  });
+  const written = client.txn(transaction, options);
+  const hasMarkers = [...transaction.success, ...transaction.failure].some(isMarker);
+  return hasMarkers ? explainFailedMarker(client, transaction, options, written) : written;
 }
 
-/**
- * Sends the write with the `ifEmpty` condition, which prevents it from overwriting non-empty values. Clusters of
- * 0.3 and earlier don't support the condition, so the fallback reads the keys and then writes, which is not atomic.
- */
-async function writeMarkers<Result>(
+/** Waits for the write, and converts a failed `ifEmpty` condition to an error that names the key. */
+async function explainFailedMarker<Result>(
   client: KvClient,
   transaction: AnyTransaction,
   { requestId, ...call }: RequestOptions,
-  send: (ifEmpty: boolean) => Promise<Result>,
+  written: Promise<Result>,
 ): Promise<Result> {
-  const result = await orFailure(send(true), ['CONDITION_FAILED', ...unsupportedCodes]);
+  const result = await orFailure(written, ['CONDITION_FAILED']);
   if (!(result instanceof MokvError)) return result;
   // An error with a `reason` comes from a failed increment in the transaction, not from the `ifEmpty` condition.
   if (result.metadata.reason !== undefined) throw result;
-  const hasFailed = result.code === 'CONDITION_FAILED';
-  // If the server already has a result for this request ID, this is a retry. Resend without checking the current
-  // values: the server returns the original result without writing again.
-  if (!hasFailed && requestId && (await client.outcome(requestId, call)).known) return send(false);
   // Look up which key would lose its value, since the server's error doesn't identify it.
-  const key = await findErasedKey(client, transaction, call);
-  if (hasFailed || key !== undefined)
-    throw missingValueError(key, hasFailed && requestId !== undefined);
-  return send(false);
+  throw missingValueError(await findErasedKey(client, transaction, call), requestId !== undefined);
 }
 
 /**

@@ -2,7 +2,7 @@ import { limits } from '../../../../shared/keys/size-limits.ts';
 import { commonPrefix } from '../../../../shared/text/common-prefix.ts';
 import { count, formatBytes } from '../../../../shared/text/quantity.ts';
 import { type Plan, type PlannedChange, splitPlan } from '../../../../trees/plan/plan.ts';
-import { needsProbe, probeKeysMax, writeParts } from '../../../../trees/plan/write-plan.ts';
+import { writeParts } from '../../../../trees/plan/write-plan.ts';
 import { confirm, confirmFlags } from '../../../framework/arguments/confirm.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import { noteFlag } from '../../../framework/arguments/write-options.ts';
@@ -81,15 +81,10 @@ async function planRevisions(run: Run, steps: readonly Step[]) {
   const splitSteps: SplitStep[] = [];
   let why = 'a transaction cannot span two contexts';
   for (const step of steps.filter(({ changes }) => changes.length > 0)) {
-    const keysMax = needsProbe(step.changes)
-      ? await withTreeContext(step.run, (context) => probeKeysMax(context, step.changes))
-      : limits.txnListMax;
-    const parts = splitPlan(step.changes, keysMax);
+    const parts = splitPlan(step.changes, limits.txnListMax);
     splitSteps.push({ ...step, parts });
-    if (parts.length === 1) continue;
-    const until =
-      keysMax < limits.txnListMax ? ' until all nodes are upgraded and none has hold-version' : '';
-    why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(keysMax, 'key')}${until}`;
+    if (parts.length > 1)
+      why = `a revision is limited to ${formatBytes(limits.txnBytesMax)} and ${count(limits.txnListMax, 'key')}`;
   }
   const revisions = splitSteps.flatMap(({ parts }) => parts).length;
   const warning = `this change needs ${revisions} revisions, so readers may see intermediate states`;

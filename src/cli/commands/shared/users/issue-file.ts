@@ -140,8 +140,8 @@ async function issueCredential(
   if (signer === undefined) return issueToken(request);
   const issued = await orFailure(issueCertificate(request, signer, connection.ca));
   if (!(issued instanceof MokvError)) return issued;
-  // Unlike the node that reported being managed, the leader may be unmanaged, as in 0.3 and earlier.
-  if (issued.code !== 'UNIMPLEMENTED' && issued.metadata.reason !== noAuthorityReason) throw issued;
+  // Unlike the node that reported being managed, the leader may be unmanaged.
+  if (issued.metadata.reason !== noAuthorityReason) throw issued;
   if (allowsToken) return issueToken(request);
   throw wrapError(issued, {
     message: `the leader cannot issue certificates: ${issued.message}`,

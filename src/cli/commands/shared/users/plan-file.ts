@@ -38,7 +38,7 @@ export async function planFile(
 ): Promise<FilePlan> {
   const { address, publicCa, credential, dir } = run.options;
   const { security, endpoints, production } = await resolveConnection(run.environment, run.options);
-  // Fail early if the server has no users (0.2 and earlier) or the caller is not an administrator.
+  // Fail early if the caller is not an administrator.
   await client.access.listSubjects(call);
   if (security.type === 'insecure')
     throw new MokvError('USAGE', 'users and access files require TLS');
@@ -120,7 +120,7 @@ function acceptedBy(
 ): readonly PemCertificate[] {
   const accepted = tlsFiles.find(({ use }) => use === 'server')?.authorities;
   const both = trusted.filter(({ certificate }) => accepted?.includes(certificate.fingerprint256));
-  // Nothing matches if the node doesn't report its CAs (release 0.1), or the CA was reissued with the same key.
+  // Nothing matches if the CA was reissued with the same key.
   return both.length > 0 ? both : trusted;
 }
 
