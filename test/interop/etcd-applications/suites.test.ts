@@ -18,14 +18,20 @@ const expectedFailures: Readonly<Record<string, string>> = {
 
 /** The counts are exact, so that a case cannot drop out unnoticed. `ran` includes expected failures. */
 const suites = [
-  { name: 'kubernetes', prepare: goSuite, ran: 376, skipped: 0 },
-  { name: 'vitess', prepare: goSuite, ran: 19, skipped: 0 },
-  { name: 'dapr', prepare: goSuite, ran: 96, skipped: 0 },
+  { name: 'kubernetes', prepare: goSuite('kubernetes', '-skip=^TestModel$'), ran: 570, skipped: 3 },
+  {
+    name: 'kubernetes-model',
+    prepare: goSuite('kubernetes', '-run=^TestModel$'),
+    ran: 137,
+    skipped: 0,
+  },
+  { name: 'vitess', prepare: goSuite('vitess'), ran: 19, skipped: 0 },
+  { name: 'dapr', prepare: goSuite('dapr'), ran: 96, skipped: 0 },
   { name: 'tooz', prepare: toozSuite, ran: 68, skipped: 18 },
 ] as const;
 
 it.for(suites)('$name', { timeout: 2 * buildMs }, async (suite, { skip, signal }) => {
-  const command = await suite.prepare(suite.name);
+  const command = await suite.prepare();
   if (!command) return skip('a prerequisite is missing');
   const cluster = await startCluster();
   onTestFinished(() => cluster.end());
@@ -52,10 +58,12 @@ it.for(suites)('$name', { timeout: 2 * buildMs }, async (suite, { skip, signal }
   if (failed.length === 0) expect(code, stderr).toBe(0);
 });
 
-async function goSuite(name: string): Promise<string[] | undefined> {
+function goSuite(name: string, ...flags: string[]): () => string[] | undefined {
   const [directory, what] = [join(import.meta.dirname, name), `the ${name} suite`];
-  if (!hasGo(what) || !hasGoModules(directory, what)) return undefined;
-  return ['go', '-C', directory, 'test', '-json', '-count=1', '-vet=off'];
+  return () => {
+    if (!hasGo(what) || !hasGoModules(directory, what)) return undefined;
+    return ['go', '-C', directory, 'test', '-json', '-count=1', '-vet=off', ...flags];
+  };
 }
 
 async function toozSuite(): Promise<string[] | undefined> {

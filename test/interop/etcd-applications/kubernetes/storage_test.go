@@ -4,18 +4,27 @@ package kubernetes
 
 import (
 	"context"
+	"errors"
 	"path"
 	"reflect"
 	"runtime"
 	"testing"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apiserver/pkg/features"
 	"k8s.io/apiserver/pkg/storage/etcd3"
 	suite "k8s.io/apiserver/pkg/storage/testing"
+	"k8s.io/apiserver/pkg/storage/testing/correctness"
 	"k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/component-base/featuregate"
 	gates "k8s.io/component-base/featuregate/testing"
 )
+
+// The model has fixed revisions, so this test needs a new cluster.
+func TestModel(t *testing.T) {
+	s := openStore(t, "", namespacedNames)
+	correctness.RunTestCorrectness(t.Context(), t, s, "", podKey, s.compact)
+}
 
 // These watch from revision 1, so they must come before the tests that compact.
 func TestPagedWatches(t *testing.T)    { testWatches(t, false) }
@@ -26,7 +35,9 @@ func testWatches(t *testing.T, isStreamed bool) {
 	run(t, suite.RunWatchListMatchSingle)
 	run(t, suite.RunWatchSemanticInitialEventsExtended)
 	// Its own prefix hides the events of the earlier tests.
-	t.Run("RunWatchSemantics", func(t *testing.T) { suite.RunWatchSemantics(t.Context(), t, openStore(t, t.Name())) })
+	t.Run("RunWatchSemantics", func(t *testing.T) {
+		suite.RunWatchSemantics(t.Context(), t, openStore(t, t.Name(), namespacedNames))
+	})
 }
 
 func TestStorage(t *testing.T) {
@@ -40,7 +51,6 @@ func TestStorage(t *testing.T) {
 	run(t, suite.RunTestDeleteWithSuggestion)
 	run(t, suite.RunTestDeleteWithSuggestionAndConflict)
 	run(t, suite.RunTestDeleteWithSuggestionOfDeletedObject)
-	run(t, suite.RunTestGet)
 	run(t, suite.RunTestGetListRecursivePrefix)
 	run(t, suite.RunTestGuaranteedUpdateWithConflict)
 	run(t, suite.RunTestGuaranteedUpdateWithSuggestionAndConflict)
@@ -56,7 +66,6 @@ func TestStorage(t *testing.T) {
 	run(t, suite.RunTestValidateDeletionWithSuggestion)
 	run(t, suite.RunTestWatch)
 	run(t, suite.RunTestWatchContextCancel)
-	run(t, suite.RunTestWatchDeleteEventObjectHaveLatestRV)
 	run(t, suite.RunTestWatchFromNonZero)
 	run(t, suite.RunTestWatchInitializationSignal)
 	run(t, suite.RunTestWatcherTimeout)
@@ -67,22 +76,50 @@ func TestStorage(t *testing.T) {
 	run(t, suite.RunTestWatchError)
 	run(t, suite.RunWatchErrorIsBlockingFurtherEvents)
 	runWith(t, suite.RunTestCreate, func(s *store) suite.KeyValidation { return s.checkKey })
+	runWith(t, suite.RunTestGet, func(s *store) suite.IncreaseRVFunc { return s.advance })
 	runWith(t, suite.RunTestGuaranteedUpdate, func(s *store) suite.KeyValidation { return s.checkKey })
 	runWith(t, suite.RunTestListContinuation, func(s *store) suite.CallsValidation { return s.checkReads })
 	runWith(t, suite.RunTestListContinuationWithFilter, func(s *store) suite.CallsValidation { return s.checkReads })
 	runWith(t, suite.RunTestListInconsistentContinuation, func(s *store) suite.Compaction { return s.compact })
 	runWith(t, suite.RunTestListPaginationRareObject, func(s *store) suite.CallsValidation { return s.checkReads })
 	runWith(t, suite.RunTestWatchFromZero, func(s *store) suite.Compaction { return s.compact })
+	runWith(t, suite.RunTestWatchMultiKeyTransaction, func(s *store) *clientv3.Client { return s.client.Client })
 	runWith(t, suite.RunOptionalTestProgressNotify, func(s *store) suite.IncreaseRVFunc { return s.advance })
 	runWith(t, suite.RunTestWatchDispatchBookmarkEvents, func(*store) bool { return false })
 	runAs(t, suite.RunTestCompactRevision, func(t *testing.T, s *store) {
 		suite.RunTestCompactRevision(t.Context(), t, s, s.advance, s.compact)
 	})
+	runAs(t, suite.RunTestDeleteOnce, func(t *testing.T, s *store) {
+		suite.RunTestDeleteOnce(t.Context(), t, s, "", s.codec)
+	})
 	runAs(t, suite.RunTestGetListNonRecursive, func(t *testing.T, s *store) {
 		suite.RunTestGetListNonRecursive(t.Context(), t, s.advance, s)
 	})
+	runAs(t, suite.RunTestOptimisticConcurrency, func(t *testing.T, s *store) {
+		suite.RunTestOptimisticConcurrency(t.Context(), t, s, false, s.requests)
+	})
 	runAs(t, suite.RunTestStats, func(t *testing.T, s *store) {
 		suite.RunTestStats(t.Context(), t, s, s.codec, s.transformer, false)
+	})
+	runAs(t, suite.RunTestUpdateOnce, func(t *testing.T, s *store) {
+		suite.RunTestUpdateOnce(t.Context(), t, s, "", s.codec)
+	})
+	runAs(t, suite.RunTestWatchDeleteEventObjectHaveLatestRV, func(t *testing.T, s *store) {
+		suite.RunTestWatchDeleteEventObjectHaveLatestRV(t.Context(), t, s, true, false, nil)
+	})
+	runAs(t, suite.RunTestWatchResync, func(t *testing.T, s *store) {
+		suite.RunTestWatchResync(t.Context(), t, &waitingStore{store: s, t: t}, false, false, s.compact, nil, nil)
+	})
+}
+
+func TestWatchesWithoutPrevKV(t *testing.T) {
+	runAs(t, suite.RunTestWatchDeleteEventObjectHaveLatestRV, func(t *testing.T, s *store) {
+		suite.RunTestWatchDeleteEventObjectHaveLatestRV(t.Context(), t, s, true, true, nil)
+	})
+	t.Run("RunTestWatchWithoutPrevKVReverseError", func(t *testing.T) {
+		failure := errors.New("malformed key")
+		s := openStore(t, "", func(string) (string, string, error) { return "", "", failure })
+		suite.RunTestWatchWithoutPrevKVReverseError(t.Context(), t, s, failure)
 	})
 }
 
@@ -95,7 +132,7 @@ func testLists(t *testing.T, isStreamed bool) {
 		suite.RunTestConsistentList(t.Context(), t, s, s.advance, false, true, false)
 	})
 	runAs(t, suite.RunTestList, func(t *testing.T, s *store) {
-		suite.RunTestList(t.Context(), t, s, s.compact, false, s.lists)
+		suite.RunTestList(t.Context(), t, s, s.compact, false, s.requests)
 	})
 }
 
@@ -132,7 +169,7 @@ func runWith[Store, Hook any](t *testing.T, test func(context.Context, *testing.
 // Runs body on an empty store, as a subtest that is named after the function test.
 func runAs(t *testing.T, test any, body func(*testing.T, *store)) {
 	name := path.Ext(runtime.FuncForPC(reflect.ValueOf(test).Pointer()).Name())[1:]
-	t.Run(name, func(t *testing.T) { body(t, openStore(t, "")) })
+	t.Run(name, func(t *testing.T) { body(t, openStore(t, "", namespacedNames)) })
 }
 
 func setGate(t *testing.T, gate featuregate.Feature, isOn bool) {

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"os"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -17,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
 	examplev1 "k8s.io/apiserver/pkg/apis/example/v1"
 	"k8s.io/apiserver/pkg/storage"
@@ -28,18 +31,21 @@ import (
 
 var pods = schema.GroupResource{Resource: "pods"}
 
+var namespacedNames = suite.PodReverseKeyFunc("/pods", true)
+
 // The API server's etcd storage, with the hooks that the suite asks for.
 type store struct {
 	storage.Interface
 	client      *etcd.Client
-	lists       *suite.KubernetesRecorder
+	requests    *suite.KubernetesRecorder
+	watcher     *countingWatcher
 	codec       *breakableCodec
 	prefix      *suite.PrefixTransformer
 	transformer *replaceableTransformer
 }
 
 // Deletes all keys first, because each test expects a server of its own.
-func openStore(t *testing.T, keyPrefix string) *store {
+func openStore(t *testing.T, keyPrefix string, nameOfKey storage.ReverseKeyFunc) *store {
 	files := transport.TLSInfo{
 		TrustedCAFile: os.Getenv("ETCDCTL_CACERT"),
 		CertFile:      os.Getenv("ETCDCTL_CERT"),
@@ -58,13 +64,15 @@ func openStore(t *testing.T, keyPrefix string) *store {
 	require.NoError(t, errors.Join(example.AddToScheme(scheme), examplev1.AddToScheme(scheme)))
 	s := &store{
 		client:      client,
-		lists:       suite.NewKubernetesRecorder(client.Kubernetes),
+		requests:    suite.NewKubernetesRecorder(client.Kubernetes),
+		watcher:     &countingWatcher{Watcher: client.Watcher},
 		codec:       &breakableCodec{Codec: serializer.NewCodecFactory(scheme).LegacyCodec(examplev1.SchemeGroupVersion)},
 		prefix:      suite.NewPrefixTransformer([]byte("test!"), false),
 		transformer: &replaceableTransformer{},
 	}
 	s.transformer.set(s.prefix)
-	client.KV, client.Kubernetes = suite.NewKVRecorder(client.KV, s.lists), s.lists
+	client.KV, client.Kubernetes = suite.NewKVRecorder(client.KV, s.requests), s.requests
+	client.Watcher = s.watcher
 
 	compactor := etcd3.NewCompactor(client.Client, 0, clock.RealClock{}, nil)
 	t.Cleanup(compactor.Stop)
@@ -73,12 +81,14 @@ func openStore(t *testing.T, keyPrefix string) *store {
 	versioner := storage.APIObjectVersioner{}
 	opened, err := etcd3.New(client, compactor, s.codec,
 		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} },
-		keyPrefix, "/pods/", pods, s.transformer, leases, etcd3.NewDefaultDecoder(s.codec, versioner), versioner)
+		nameOfKey, keyPrefix, "/pods/", pods, s.transformer, leases, etcd3.NewDefaultDecoder(s.codec, versioner), versioner)
 	require.NoError(t, err)
 	t.Cleanup(opened.Close)
 	s.Interface = opened
 	return s
 }
+
+func (s *store) UnderlyingStorage() storage.Interface { return s.Interface }
 
 func (s *store) UpdateTransformer(modify suite.TransformerModifier) func() {
 	before := *s.transformer.current.Load()
@@ -117,6 +127,41 @@ func (s *store) compact(ctx context.Context, t *testing.T, resourceVersion strin
 		require.NoError(t, err)
 	}
 	require.Eventually(t, func() bool { return s.CompactRevision() == revision }, time.Minute, 20*time.Millisecond)
+}
+
+func podKey(object runtime.Object) (string, error) {
+	pod := object.(*example.Pod)
+	return "/pods/" + pod.Namespace + "/" + pod.Name, nil
+}
+
+// Creates no object until all watches are open. RunTestWatchResync gives them 100 ms, which a busy machine exceeds.
+type waitingStore struct {
+	*store
+	t       *testing.T
+	watches atomic.Int64
+}
+
+func (w *waitingStore) Watch(ctx context.Context, key string, options storage.ListOptions) (watch.Interface, error) {
+	w.watches.Add(1)
+	return w.store.Watch(ctx, key, options)
+}
+
+func (w *waitingStore) Create(ctx context.Context, key string, object, out runtime.Object, ttl uint64) error {
+	assert.Eventually(w.t, func() bool { return w.watcher.opened.Load() == w.watches.Load() }, time.Minute, time.Millisecond)
+	return w.store.Create(ctx, key, object, out, ttl)
+}
+
+// Counts the watches of pods that the server has answered.
+type countingWatcher struct {
+	clientv3.Watcher
+	opened atomic.Int64
+}
+
+func (c *countingWatcher) Watch(ctx context.Context, key string, options ...clientv3.OpOption) clientv3.WatchChan {
+	if strings.HasPrefix(key, "/pods/") {
+		defer c.opened.Add(1)
+	}
+	return c.Watcher.Watch(ctx, key, options...)
 }
 
 type replaceableTransformer struct {
