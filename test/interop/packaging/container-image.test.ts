@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/client/index.ts';
@@ -16,6 +16,12 @@ const waitTimeoutMs = 90_000;
 
 const samples = new MarkedSamples('podman');
 const blocks = (heading: string): string[] => samples.take('docs/running/containers.md', heading);
+
+// Only a build on an Arm machine would show a missing flag.
+it('pins every stage of the Containerfile to the platform of the files that it copies', () => {
+  const stages = readFileSync('Containerfile', 'utf8').match(/^FROM \S+/gm);
+  expect(new Set(stages)).toEqual(new Set(['FROM --platform=linux/amd64']));
+});
 
 describe.skipIf(!runsContainers('the tests of the container image'))('the image', () => {
   let podman: Podman;
