@@ -1,7 +1,7 @@
 import { readAsOf } from '../../client/keys/read-keys.ts';
 import type { Item, RangeEntry } from '../../client/kv-api.ts';
+import { isMissingMethod } from '../../client/unsupported-server.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { hasCode } from '../../shared/failures.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
@@ -158,7 +158,7 @@ async function readCluster(
       );
     });
   } catch (error) {
-    throw !names && hasCode(error, 'UNIMPLEMENTED') ? keysUnavailableError(error) : error;
+    throw !names && isMissingMethod(error) ? keysUnavailableError(error) : error;
   }
 }
 

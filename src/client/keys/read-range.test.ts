@@ -3,6 +3,7 @@ import { clusterForEachTest } from '../../../test/support/client/client-cluster.
 import { MokvError } from '../../shared/errors.ts';
 import type { RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import { isMissingMethod } from '../unsupported-server.ts';
 import { readAll } from './read-range.ts';
 
 const context = clusterForEachTest(3);
@@ -62,7 +63,8 @@ describe('rangeAll', () => {
       yield { revision: 7, items: [{ key: 'a' }], last: true };
     }
     const entries = readAll({ stream } as never, {}, { match: 'x*' });
-    await expect(entries.next()).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
+    const error = await entries.next().catch((failure: unknown) => failure);
+    expect([error, isMissingMethod(error)]).toMatchObject([{ code: 'UNIMPLEMENTED' }, false]);
   });
 
   it('does not count a paused consumer toward its timeout, even after resuming', async () => {

@@ -1,8 +1,8 @@
 import { underPrefix } from '../../../../client/keys/key-range.ts';
 import type { KeyRange, ReadOptions, RestrictionListener } from '../../../../client/kv-api.ts';
 import type { KvClient } from '../../../../client/kv-client.ts';
+import { isMissingMethod } from '../../../../client/unsupported-server.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import { hasCode } from '../../../../shared/failures.ts';
 import { mayBeInexact, sortsBefore } from '../../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../../../framework/arguments/flags.ts';
@@ -66,11 +66,7 @@ export async function* listEntries(
     }
     return;
   } catch (error) {
-    if (
-      !hasCode(error, 'UNIMPLEMENTED') ||
-      matching.match !== undefined ||
-      !canFilterLocally(request)
-    )
+    if (!isMissingMethod(error) || matching.match !== undefined || !canFilterLocally(request))
       throw error;
   }
   yield* filterAllKeys(client, prefix, request);
