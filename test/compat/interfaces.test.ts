@@ -1,36 +1,22 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { releasedCommits, releasedSamples } from '../support/processes/released-build.ts';
-import { declaredLists } from '../support/released/declared-lists.ts';
-import { brokenFacts, type Fact, formatList } from '../support/released/list.ts';
-import { servedLists } from '../support/released/served-lists.ts';
+import { beforeAll, expect, it } from 'vitest';
+import { declaredInterface } from '../support/released/declared-interface.ts';
+import { brokenFacts, formatList, readList, type Sections } from '../support/released/list.ts';
+import { servedMetrics } from '../support/released/served-metrics.ts';
 
-const root = join(import.meta.dirname, '../..');
-
-/** The key is absent only under --prefix and --match, which 321f01d did not have for these commands. */
-const keptInEffect = /^(exists|ttl)( --lines)?: key:string$/;
-
-let present: Record<string, Fact[]>;
+let present: Sections;
 
 beforeAll(async () => {
-  const [served, declared] = await Promise.all([servedLists(root), declaredLists(root)]);
-  present = { ...served, ...declared };
+  const [declared, metrics] = await Promise.all([declaredInterface(), servedMetrics()]);
+  present = { ...declared, metrics };
 });
 
-describe.each(releasedCommits)('scripts and clients of %s', (commit) => {
-  const lists = join(releasedSamples, commit, 'lists');
-
-  it.each(readdirSync(lists))('can still rely on everything in %s', (file) => {
-    const frozen = readFileSync(join(lists, file), 'utf8');
-    const broken = brokenFacts(frozen, present[file.replace('.txt', '')] ?? []);
-    expect(broken.filter((fact) => !keptInEffect.test(fact))).toEqual([]);
-  });
+it('has every flag, setting, JSON field, protobuf field and metric of the newest release', () => {
+  expect(brokenFacts(readList(), present)).toEqual([]);
 });
 
 it('a formatted list preserves every fact', () => {
-  for (const facts of Object.values(present)) {
-    const all = new Set(facts.map(([subject, item]) => `${subject}: ${item}`));
-    expect(brokenFacts(formatList(facts), []).sort()).toEqual([...all].sort());
-  }
+  const all = Object.entries(present).flatMap(([name, facts]) =>
+    facts.map(([subject, item]) => `[${name}] ${subject}: ${item}`),
+  );
+  expect(new Set(brokenFacts(formatList(present), {}))).toEqual(new Set(all));
 });

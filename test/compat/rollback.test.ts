@@ -11,12 +11,10 @@ import { untilVoters } from '../support/processes/node-clusters.ts';
 import {
   hasReleased,
   newestRelease,
-  releasedCommits,
   releasedProgram,
   versionOf,
 } from '../support/processes/released-build.ts';
 import { connectWithAccess, ManagedCluster } from '../support/released/managed-cluster.ts';
-import { isFullRun } from '../support/run-length.ts';
 import { seededRandom, testSeed } from '../support/seeded-random.ts';
 
 /** Each test starts about a dozen nodes sequentially. */
@@ -24,26 +22,19 @@ const timeoutMs = 300_000;
 
 const hold = { MOKV_HOLD_VERSION: 'true' };
 
-/** The newest release with a lower cluster version than this build's, and the first with managed nodes. */
-const release040 = '20fae4b';
-
-const releases = isFullRun ? releasedCommits : [release040, newestRelease];
-
-for (const commit of releases) {
-  const isThere = hasReleased(commit, `tests of the rollback to ${commit}`);
-  describe.runIf(isThere)(`after an upgrade from ${commit} with hold-version`, () => {
-    const release = { version: versionOf(commit), program: '' };
-    const hasManagedNodes = releasedCommits.indexOf(commit) >= releasedCommits.indexOf(release040);
+describe.runIf(hasReleased(newestRelease, 'the rollback tests'))(
+  'after an upgrade with hold-version',
+  () => {
+    const release = { version: versionOf(newestRelease), program: '' };
     beforeAll(async () => {
-      release.program = await releasedProgram(commit);
+      release.program = await releasedProgram(newestRelease);
     });
 
     it('three nodes go back under load', () => rollBackThree(release), timeoutMs);
-    it('one node goes back', () => rollBackOne(release, hasManagedNodes), timeoutMs);
-    if (hasManagedNodes && (isFullRun || commit === release040))
-      it('a managed cluster goes back', () => rollBackManaged(release), timeoutMs);
-  });
-}
+    it('one node goes back', () => rollBackOne(release), timeoutMs);
+    it('a managed cluster goes back', () => rollBackManaged(release), timeoutMs);
+  },
+);
 
 interface Release {
   readonly version: string;
@@ -101,7 +92,7 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   expect((await load.finish()).wrong).toEqual([]);
 }
 
-async function rollBackOne({ version, program }: Release, canRecover: boolean): Promise<void> {
+async function rollBackOne({ version, program }: Release): Promise<void> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-rollback-'));
   const node = await NodeProcess.create(home, ['--node-name', 'n1']);
   onTestFinished(async () => {
@@ -129,8 +120,8 @@ async function rollBackOne({ version, program }: Release, canRecover: boolean): 
   // The command does not get the variable, as under sudo.
   const recovery = await node.run(['data', 'recover', '-y']);
   expect(recovery.code, recovery.stderr).toBe(0);
-  expect(recovery.stderr.includes(`so it cannot go back to ${version}`)).toBe(!canRecover);
-  node.program = canRecover ? program : currentProgram;
+  expect(recovery.stderr).not.toContain('cannot go back');
+  node.program = program;
   await node.start();
   expect(await succeed(node, 'get logged')).toBe('3');
 
@@ -147,7 +138,7 @@ async function rollBackManaged({ version, program }: Release): Promise<void> {
   const second = await cluster.join(await cluster.invite(first));
   await cluster.join(await cluster.invite(first));
   await untilVoters(first, ['n1', 'n2', 'n3']);
-  await cluster.install(currentProgram, { ...hold, MOKV_LEADER_PRIORITY: '0' });
+  await cluster.install(currentProgram, hold);
   expect((await statusOf(first)).hold).toMatchObject({
     members: ['n1', 'n2', 'n3'],
     release: version,
@@ -158,16 +149,16 @@ async function rollBackManaged({ version, program }: Release): Promise<void> {
   const access = await run('user add ann --credential certificate --out -');
   const policy = await readFile(join(first.home, '.mokv/policy.csv'), 'utf8');
   await run('acl policy set -', `${policy}p, ann, app/*, read\n`);
-  // Like the recovery above, this command does not get the variable.
-  const init = await second.run(['init', '--leader-priority', '50', '--verify-every', '5m']);
-  expect(init.stderr).toContain('--leader-priority is not remembered');
+  await cluster.run(second, ['init', '--leader-priority', '50']);
   await cluster.join(await cluster.invite(first));
   await run('wait --nodes 4');
   await cluster.run(second, ['raft', 'compact', 'n2']);
 
   await cluster.install(program, hold);
   await run('wait --nodes 4');
-  expect(await readFile(join(second.home, '.mokv/managed.yaml'), 'utf8')).toContain('verify-every');
+  expect(await readFile(join(second.home, '.mokv/managed.yaml'), 'utf8')).toContain(
+    'leader-priority',
+  );
   for (const node of cluster.nodes) {
     await using ann = await connectWithAccess(access, node);
     const { value } = await ann.get('app/color', { consistency: 'stale' });

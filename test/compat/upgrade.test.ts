@@ -1,11 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { readSnapshotData } from '../../src/api/snapshot-file.ts';
-import { errorFromStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
-import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
 import { parseEndpoint } from '../../src/shared/net/host-port.ts';
 import { until } from '../support/poll.ts';
 import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
@@ -13,9 +10,9 @@ import { KeyLoad } from '../support/processes/key-load.ts';
 import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
 import {
   hasReleased,
+  newestRelease,
   releasedProgram,
   releasedSamples,
-  testedReleases,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
 import {
@@ -29,46 +26,27 @@ import { seededRandom, testSeed } from '../support/seeded-random.ts';
 /** Each test starts about a dozen nodes sequentially. */
 const timeoutMs = 300_000;
 
-/** Invitations and managed nodes came in 0.4.0. */
-const withoutInvitations = ['321f01d', '1af3074', 'c18bc58'];
+const released = { path: '' };
 
-for (const commit of testedReleases) {
-  const isThere = hasReleased(commit, `tests of the upgrade from ${commit}`);
-  describe.runIf(isThere)(`a cluster of ${commit}`, () => {
-    const released = buildForSuite(commit);
-    describe('formed by hand', () => upgradesFrom(commit, released));
-    if (!withoutInvitations.includes(commit))
-      describe('formed by invitation', () => managedUpgradesFrom(commit, released));
-  });
-}
+describe.runIf(hasReleased(newestRelease, 'the upgrade tests'))(
+  'a cluster of the newest release',
+  () => {
+    beforeAll(async () => {
+      released.path = await releasedProgram(newestRelease);
+    });
+    describe('formed by hand', manualUpgrades);
+    describe('formed by invitation', managedUpgrades);
+  },
+);
 
-interface Release {
-  readonly path: string;
-}
-
-/** Builds the release before the first test of the current suite. */
-function buildForSuite(commit: string): Release {
-  const release = { path: '' };
-  beforeAll(async () => {
-    release.path = await releasedProgram(commit);
-  });
-  return release;
-}
-
-function upgradesFrom(commit: string, released: Release): void {
-  const hasEtcdApi = commit !== '321f01d';
-  /** Users came in 0.3.0, together with tokens, authors, counters and retention. */
-  const hasUsers = hasEtcdApi && commit !== '1af3074';
-  const backup = join(releasedSamples, commit, 'backup.mokv');
+function manualUpgrades(): void {
+  const backup = join(releasedSamples, newestRelease, 'backup.mokv');
   let cluster: KeyCluster;
   let client: KvClient;
   let load: KeyLoad;
 
   beforeEach(async () => {
-    cluster = await KeyCluster.start(
-      released.path,
-      hasUsers ? ['--client-auth=certificate,token'] : [],
-    );
+    cluster = await KeyCluster.start(released.path, ['--client-auth=certificate,token']);
     client = cluster.client({ timeoutMs: 30_000 });
     load = new KeyLoad(cluster, {
       random: seededRandom(testSeed + 1),
@@ -96,7 +74,7 @@ function upgradesFrom(commit: string, released: Release): void {
           remainingMs: 0,
         }));
       const kept = await keptItems();
-      const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
+      const expectUserState = await createUserState(cluster, 'ann');
       await load.start();
       for (let node = await nextToUpgrade(); node !== undefined; node = await nextToUpgrade()) {
         await restart(node, currentProgram);
@@ -105,7 +83,7 @@ function upgradesFrom(commit: string, released: Release): void {
       expect(await cluster.states()).toSatisfy(statesMatch);
       await cluster.restartAll();
       await expectHealthyLoad();
-      await expectUserState?.();
+      await expectUserState();
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
@@ -113,7 +91,7 @@ function upgradesFrom(commit: string, released: Release): void {
       const follower = await cluster.follower();
       expect(await follower.run(['set', 'late', '3'], ofRelease)).toMatchObject({ code: 0 });
       expect(await follower.run(['get', 'late'], ofRelease)).toMatchObject({ stdout: '3' });
-      expect((await client.get('kept/once')).author?.user).toBe(hasUsers ? 'root' : undefined);
+      expect((await client.get('kept/once')).author?.user).toBe('root');
       expect((await client.get('late')).author?.user).toBe('root');
       await client.retention.set('late', { versions: 2 });
       expect((await client.increment('late')).counter).toBe(4n);
@@ -126,7 +104,7 @@ function upgradesFrom(commit: string, released: Release): void {
   it(
     'rolls back a node that led and wrote a snapshot on the new version, and works with mixed versions',
     async () => {
-      const expectUserState = hasUsers ? await createUserState(cluster, 'ann') : undefined;
+      const expectUserState = await createUserState(cluster, 'ann');
       await load.start();
       const [, node, other] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
       await restart(node, currentProgram);
@@ -139,14 +117,12 @@ function upgradesFrom(commit: string, released: Release): void {
       await untilChanges(200);
       await expectHealthyLoad();
       // The remaining checks share this mixed cluster, because starting one takes longer than they do.
-      if (hasEtcdApi) await expectForwarding(node, other);
-      if (expectUserState) await expectUserFeatures(node, other, expectUserState);
-      else await expectNoUserFeatures(node, other);
-      for (const leader of [node, other]) await expectMarkers(leader, other);
+      await expectForwarding(node, other);
+      await expectUserFeatures(node, other, expectUserState);
       // Old nodes must end up with the same keys, however large a transaction the upgraded leader accepts.
       await cluster.makeLeader(other);
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
-      if (hasEtcdApi) await sendLongTransaction(other);
+      await sendLongTransaction(other);
       const applied = await other.run(['apply', '-'], { stdin: long });
       expect(applied.code, applied.stderr).toBe(0);
       await expectEqualHashes();
@@ -154,8 +130,6 @@ function upgradesFrom(commit: string, released: Release): void {
     },
     timeoutMs,
   );
-
-  if (!hasEtcdApi) gainsFeatures();
 
   /** Followers forward mokv's and etcd's API between both versions, whichever of them leads. */
   async function expectForwarding(old: NodeProcess, upgraded: NodeProcess): Promise<void> {
@@ -176,7 +150,6 @@ function upgradesFrom(commit: string, released: Release): void {
     }
   }
 
-  /** Releases up to 0.5.0 reject this etcd transaction, but must apply its log entry. */
   async function sendLongTransaction(upgradedLeader: NodeProcess): Promise<void> {
     const success = Array.from({ length: 4096 }, (_, at) => {
       const key = Buffer.from(`nested/${Math.floor((at * 2) / 3)}`);
@@ -186,20 +159,6 @@ function upgradesFrom(commit: string, released: Release): void {
     const ofEtcd = new RawClient(upgradedLeader.endpoint, cluster.home);
     await ofEtcd.unary(kvMethods.txn, { success }, 30_000).finally(() => ofEtcd.close());
     expect((await client.range({ prefix: 'nested/' })).entries).toHaveLength(1366);
-  }
-
-  /** Releases before 0.4.0 lack the condition that guards a `set` without a value, so the commands check first. */
-  async function expectMarkers(leader: NodeProcess, upgraded: NodeProcess): Promise<void> {
-    await cluster.makeLeader(leader);
-    for (const command of ['txn', 'batch']) {
-      const key = `marker/${cluster.nameOf(leader)}/${command}`;
-      const marker = { op: 'set', key };
-      const stdin =
-        command === 'txn' ? `then: [${JSON.stringify(marker)}]` : JSON.stringify(marker);
-      expect(await upgraded.run([command], { stdin })).toMatchObject({ code: 0 });
-      await client.set(key, 'full');
-      expect(await upgraded.run([command], { stdin })).toMatchObject({ code: 2 });
-    }
   }
 
   /** The state that either version created works while the other one leads. */
@@ -216,101 +175,14 @@ function upgradesFrom(commit: string, released: Release): void {
     await expectNewState();
   }
 
-  /** A member older than 0.3.0 turns that release's features off for the whole cluster. */
-  async function expectNoUserFeatures(old: NodeProcess, upgraded: NodeProcess): Promise<void> {
-    const rejectsUsers = (): Promise<void> =>
-      expect(
-        cluster
-          .client()
-          .cluster.restoreSnapshot({ read: () => readSnapshotData(backup) }, { withUsers: true }),
-      ).rejects.toThrow('not all cluster members support users');
-    await cluster.makeLeader(old);
-    const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
-    expect(await upgraded.run(['apply', '-'], { stdin })).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining('this change needs 2 revisions'),
-    });
-    await rejectsUsers();
-    await cluster.makeLeader(upgraded);
-    await client.set('n', '1', { note: 'lost' });
-    expect((await client.get('n')).author).toBeUndefined();
-    for (const line of ['incr n', 'user add bob --read a/']) {
-      expect(await upgraded.run(line.split(' '))).toMatchObject({
-        stderr: expect.stringContaining('not all cluster members'),
-      });
-    }
-    await rejectsUsers();
-  }
-
-  /** Another cluster's backup makes revisions jump. Its key versions survive only if all members support that. */
+  /** Another cluster's backup makes revisions jump, and keeps its key versions. */
   async function expectRestore(upgradedLeader: NodeProcess): Promise<void> {
-    // A busy machine may have caused an election, and the first release does not make revisions jump.
+    // A busy machine may have caused an election.
     await cluster.makeLeader(upgradedLeader);
     const result = await upgradedLeader.run(['snapshot', 'restore', backup, '-y']);
     expect(result).toMatchObject({ stdout: expect.stringMatching(/^OK rev \d{13}/) });
-    if (hasUsers) expect((await client.get('config')).version).toBe(3);
-    else
-      expect(result.stderr).toContain('only after all members have been upgraded to this release');
+    expect((await client.get('config')).version).toBe(3);
     expect(await cluster.states()).toSatisfy(statesMatch);
-  }
-
-  /** The first release supports neither forwarding nor the etcd API. */
-  function gainsFeatures(): void {
-    it(
-      'redirects leader-unaware clients until the leader supports forwarding',
-      async () => {
-        const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-        for (const node of [first, second]) await restart(node, currentProgram);
-        await cluster.makeLeader(old);
-        const unaware = new RawClient(second.endpoint, cluster.home);
-        const refusal = await unaware
-          .set('unaware', '1')
-          .then(() => expect.fail(), errorFromStatus);
-        expect(refusal).toMatchObject({
-          ...{ code: 'NOT_LEADER', metadata: { leader_id: 'n1', leader_addr: old.endpoint } },
-        });
-        await cluster.makeLeader(first);
-        await until('a write through another node', () =>
-          unaware.set('unaware', '2').then(
-            () => true,
-            () => undefined,
-          ),
-        );
-        unaware.close();
-      },
-      timeoutMs,
-    );
-
-    it(
-      'serves the etcd API with the existing keys and leases once all members are upgraded',
-      async () => {
-        const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-        const { id: leaseId } = await client.grantLease(3_600_000);
-        const { revision } = await client.set('leased', '1', { leaseId });
-        for (const node of [first, second]) await restart(node, currentProgram);
-        const ofEtcd = new RawClient(second.endpoint, cluster.home);
-        const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
-        for (const leader of [old, first]) {
-          await cluster.makeLeader(leader);
-          await expect(put()).rejects.toThrow('not all cluster members support the etcd API');
-        }
-        await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
-          'not all cluster members',
-        );
-        await restart(old, currentProgram);
-        await untilOneCluster();
-        expect((await put()).header?.revision).toBe(revision + 1);
-        expect(
-          await ofEtcd.unary(leaseMethods.timeToLive, { ID: BigInt(leaseId), keys: true }),
-        ).toMatchObject({
-          TTL: expect.toSatisfy((seconds) => seconds > 3600 - timeoutMs / 1000 && seconds < 3600),
-          keys: [Buffer.from('leased')],
-        });
-        ofEtcd.close();
-        await expectEqualHashes();
-      },
-      timeoutMs,
-    );
   }
 
   /** Picks followers first and the leader last. */
@@ -320,12 +192,12 @@ function upgradesFrom(commit: string, released: Release): void {
     return old.find((node) => node !== leader) ?? old[0];
   }
 
-  /** Waits until all nodes are ready and agree on the leader and cluster ID, which is set once all are upgraded. */
+  /** Waits until all nodes are ready and agree on the leader and cluster ID. */
   function untilOneCluster(): Promise<unknown> {
     return until('all nodes to be ready under one leader', async () => {
       const statuses = await Promise.all(cluster.nodes.map(statusOf));
       const leaders = new Set(statuses.map(({ leader }) => leader?.id));
-      const ids = new Set(statuses.map(({ cluster }) => cluster?.id ?? null));
+      const ids = new Set(statuses.map(({ cluster }) => cluster.id));
       const isNamed = ids.size === 1 && !ids.has(null);
       return (
         (statuses.every(({ node }) => node.ready) && leaders.size === 1 && isNamed) || undefined
@@ -362,10 +234,7 @@ function upgradesFrom(commit: string, released: Release): void {
   }
 }
 
-function managedUpgradesFrom(commit: string, released: Release): void {
-  /** Since 0.5.0, `acl policy set` commits a version. The cluster adopts an older release's policy as version 0. */
-  const policyVersion = commit === '20fae4b' ? 0 : 1;
-
+function managedUpgrades(): void {
   it(
     'keeps its data, access control, settings and invitations when upgraded without flags',
     async () => {
@@ -407,9 +276,7 @@ function managedUpgradesFrom(commit: string, released: Release): void {
         expect(await byToken.access.whoAmI({ at })).toMatchObject({ user: 'ann' });
       }
       const installed = join(second.home, '.mokv/installed.json');
-      await expect
-        .poll(() => readFile(installed, 'utf8'))
-        .toContain(`"policy":{"version":${policyVersion}`);
+      await expect.poll(() => readFile(installed, 'utf8')).toContain('"policy":{"version":1');
       await cluster.join(oldInvitation);
       await cluster.join(await cluster.invite(second));
       await cluster.run(first, ['wait', '--nodes', '5']);
@@ -439,8 +306,7 @@ function managedUpgradesFrom(commit: string, released: Release): void {
 interface Status {
   readonly node: { readonly ready: boolean };
   readonly leader: { readonly id: string } | null;
-  /** Absent on 321f01d. */
-  readonly cluster?: { readonly id: string | null };
+  readonly cluster: { readonly id: string | null };
 }
 
 async function statusOf(node: NodeProcess): Promise<Status> {

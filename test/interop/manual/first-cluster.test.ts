@@ -1,7 +1,5 @@
 // Follows docs/first-cluster.md on separate machines. Each test continues with the cluster that the previous one left.
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
-import { once } from 'node:events';
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -9,15 +7,17 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GuideMachine } from '../../support/manual/machine.ts';
 import { runSamples } from '../../support/manual/reader.ts';
 import { MarkedSamples } from '../../support/manual/samples.ts';
-import { canRun } from '../../support/prerequisites.ts';
 import { NetworkLab } from '../../support/processes/network-lab.ts';
+import {
+  canShiftClock,
+  type ShiftedClock,
+  shiftClock,
+} from '../../support/processes/shifted-clock.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from '../etcd/programs.ts';
 
 const what = 'the first-cluster guide';
 const canFollow =
-  hasEtcdPrograms(what) &&
-  canRun('faketime', what, ['faketime', '-f', '+1d', 'true']) &&
-  (await NetworkLab.isAvailable(what));
+  hasEtcdPrograms(what) && canShiftClock(what) && (await NetworkLab.isAvailable(what));
 
 describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
   const samples = new MarkedSamples('machines');
@@ -29,7 +29,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
   let root: string;
   let etcdctl: string;
   let token = '';
-  let faketime: ChildProcess | undefined;
+  let clock: ShiftedClock | undefined;
 
   beforeAll(async () => {
     etcdctl = await etcdProgram('etcdctl');
@@ -44,7 +44,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
 
   afterAll(async () => {
     for (const machine of machines.values()) await machine.stop('SIGKILL');
-    faketime?.stdin?.end();
+    clock?.[Symbol.dispose]();
     await lab.close();
     await rm(root, { recursive: true, force: true });
   });
@@ -109,18 +109,8 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
 
   it('starts with a plain "mokv serve" after 400 days switched off', async () => {
     await Promise.all(survivors().map((machine) => machine.stop('SIGKILL')));
-    // All processes share the semaphore of this wrapper, which removes it. Otherwise each would leave its own in
-    // /dev/shm, and faketime would fail whenever it reused one of their process IDs.
-    const script = 'echo "$LD_PRELOAD|$FAKETIME_SHARED"; exec cat';
-    const wrapper = spawn('faketime', ['-m', '-f', '+0', 'sh', '-c', script]);
-    faketime = wrapper;
-    const [library, shared] = `${await once(wrapper.stdout, 'data')}`.trim().split('|');
-    Object.assign(env, {
-      LD_PRELOAD: library,
-      FAKETIME_SHARED: shared,
-      FAKETIME: '+400d',
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-    });
+    clock = await shiftClock(400 * 86_400);
+    Object.assign(env, clock.env);
     const expired = await on('n2').bash('openssl x509 -checkend 0 -in .mokv/server.pem');
     expect(expired.stdout).toContain('will expire');
 

@@ -17,7 +17,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { canRun } from '../prerequisites.ts';
-import { isFullRun } from '../run-length.ts';
 
 const execute = promisify(execFile);
 
@@ -25,18 +24,12 @@ const execute = promisify(execFile);
 export const releasedSamples = fileURLToPath(new URL('../../compat/released', import.meta.url));
 
 /** Oldest first. */
-export const releasedCommits: readonly string[] = readdirSync(releasedSamples, {
-  withFileTypes: true,
-})
-  .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
+export const releasedCommits: readonly string[] = readdirSync(releasedSamples)
+  .filter((name) => /^[0-9a-f]{7}$/.test(name))
   .sort((one, other) => versionOf(one).localeCompare(versionOf(other), 'en', { numeric: true }));
 
+/** The only release that this build can share a cluster with, and go back to. */
 export const newestRelease = releasedCommits.at(-1) as string;
-
-/** The releases that tests build and run. The gate has two, so that it doesn't get slower with each release. */
-export const testedReleases: readonly string[] = releasedCommits.filter(
-  (_, at, { length }) => isFullRun || at === 0 || at === length - 1,
-);
 
 export function versionOf(commit: string): string {
   return sampleFacts(commit).version;
@@ -127,8 +120,8 @@ export async function buildCheckout(checkout: string, signal?: AbortSignal): Pro
   return join(checkout, 'dist/mokv.js');
 }
 
-/** Large tools that a build does not use, and @grpc/reflection, which 321f01d loads only with --reflection. */
-const unneeded = ['@biomejs/biome', 'knip', 'node', 'vitest', '@grpc/reflection'];
+/** Large tools that a build does not use. */
+const unneeded = ['@biomejs/biome', '@node-20/node', 'knip', 'node', 'protobufjs-cli', 'vitest'];
 
 /** Symlinks this checkout's modules where their versions match the release, which halves the build time. */
 async function provideModules(home: string, signal?: AbortSignal): Promise<void> {
@@ -143,8 +136,7 @@ async function provideModules(home: string, signal?: AbortSignal): Promise<void>
     ([name]) => installedVersion(name) !== packages[`node_modules/${name}`].version,
   );
   if (differing.length > 0) await installOnly(Object.fromEntries(differing), home, signal);
-  // 321f01d imports classic-level, but depends on it only transitively through level.
-  for (const name of [...needed.map(([name]) => name), 'classic-level']) {
+  for (const [name] of needed) {
     const path = join(home, 'node_modules', name);
     mkdirSync(dirname(path), { recursive: true });
     if (!existsSync(path)) symlinkSync(join(root, 'node_modules', name), path);

@@ -10,7 +10,7 @@ const timeoutMs = 30_000;
 const password = 'correct horse battery';
 
 /**
- * Creates the replicated state that 0.3.0 added: a role, a user with a password and tokens, a retention rule, and a
+ * Creates replicated state other than keys: a role, a user with a password and tokens, a retention rule, and a
  * counter with authors. Returns a function that checks all of it on every node, and increments the counter as the user.
  */
 export async function createUserState(

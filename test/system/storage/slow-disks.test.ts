@@ -13,7 +13,6 @@ import {
   NodeProcess,
 } from '../../support/processes/mokv-process.ts';
 import { type LabMachine, NetworkLab } from '../../support/processes/network-lab.ts';
-import { hasReleased, releasedProgram } from '../../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
@@ -121,13 +120,9 @@ it.runIf(hasLab).concurrent(
   },
 );
 
-/** The release that is fastest to build. */
-const released = '321f01d';
-
-it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurrent(
+it.runIf(hasLab).concurrent(
   'a watch fails over from a partitioned or frozen node, and reports when none is available',
   async (context) => {
-    const program = await releasedProgram(released);
     const { machines } = await createLab(context);
     const { nodes, run, env } = await startCluster(context, machines);
     const client = machines.at(-1) as LabMachine;
@@ -138,33 +133,26 @@ it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurr
     };
     const cutOff = (action: 'add' | 'del', number: number) =>
       block(action, machines[number - 1] as LabMachine, number);
-    const start = (options: { readonly program?: string } = {}) => {
-      const command = new CommandProcess(['watch', 'w', '-v'], env, {
-        ...options,
-        prefix: client.prefix,
-      });
-      context.onTestFinished(() => void command.child.kill('SIGKILL'));
-      return command;
-    };
-    const write = async (value: string, ...watches: readonly CommandProcess[]) => {
-      context.expect(await run(['set', 'w', value, ...longTimeout])).toMatchObject({ code: 0 });
-      for (const one of watches) await one.printed(`w\t${value}\n`);
-    };
 
     await block('add', client, 1);
-    const [watch, old] = [start(), start({ program })];
-    for (const one of [watch, old]) await one.printed('watching');
+    const watch = new CommandProcess(['watch', 'w', '-v'], env, { prefix: client.prefix });
+    context.onTestFinished(() => void watch.child.kill('SIGKILL'));
+    const write = async (value: string) => {
+      context.expect(await run(['set', 'w', value, ...longTimeout])).toMatchObject({ code: 0 });
+      await watch.printed(`w\t${value}\n`);
+    };
+    await watch.printed('watching');
     await block('del', client, 1);
     const serving = () =>
       Number([...watch.stderr.matchAll(/^10\.9\.0\.(\d):\d+: OK/gm)].at(-1)?.[1]);
 
     await cutOff('add', 1);
-    await write('1', watch, old);
+    await write('1');
     await cutOff('del', 1);
 
     const frozen = nodes.get(`n${serving()}`)?.pid ?? context.expect.fail();
     process.kill(frozen, 'SIGSTOP');
-    await write('2', watch);
+    await write('2');
 
     // With one node frozen, partitioning the serving node leaves the third without a quorum.
     const last = serving();
@@ -175,7 +163,7 @@ it.runIf(hasLab && hasReleased(released, 'the tests of moving watches')).concurr
     await told('mokv: disconnected from the cluster');
     await cutOff('del', last);
     await told('mokv: reconnected to the cluster');
-    await write('3', watch);
+    await write('3');
     context
       .expect((await watch.end('SIGINT')).stdout)
       .toBe('2\tset\tw\t1\n3\tset\tw\t2\n4\tset\tw\t3\n');

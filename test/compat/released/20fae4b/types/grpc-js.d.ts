@@ -1,2 +1,0 @@
-import { ChannelCredentials } from "@grpc/grpc-js";
-export declare function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredentials;
