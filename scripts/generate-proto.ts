@@ -35,17 +35,39 @@ function generateModule(path: string, args: string[], adapt: (code: string) => s
   const js = `${path}.js`;
   const dts = `${path}.d.ts`;
   const pbjsFlags =
-    '-t static-module -w es6 --es6 --dependency protobufjs/minimal.js --force-number --no-delimited --no-verify --no-convert --no-typeurl --no-service';
+    '-t scripts/pbjs-target.ts -w esm --dependency protobufjs/minimal.js --force-number --no-delimited --no-verify --no-convert --no-typeurl --no-service';
   run('pbjs', [...pbjsFlags.split(' '), '-p', 'proto', '-o', js, ...args]);
-  // protobufjs is CommonJS, so Node exposes its exports only through the default import.
   const code = readFileSync(js, 'utf8')
-    .replace('import * as $protobuf', 'import $protobuf')
+    // Keep every member of a oneof that was sent, so that a request with two of them is rejected, not half applied.
+    .replaceAll(/^ *message\.\w+ = "\w+";\n/gm, '')
+    // Unknown fields are never kept.
+    .replaceAll(
+      /^( *)if \((!reader\.discardUnknown|message\.\$unknowns).*\n.*\n.*\n(\1\}\n)?/gm,
+      '',
+    )
+    .replaceAll(/^ *(let start = reader\.pos;|\* .*\$unknowns.*)\n/gm, '')
     // Default 64-bit fields to 0. Otherwise, the default is a truthy object whenever `long` is installed.
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0, ?0, ?(true|false)\) : 0/g, '0');
-  writeFileSync(js, notice + adapt(code));
+  writeFileSync(js, notice + adapt(withTwoTypes(code)));
   run('pbts', ['-o', dts, js]);
   const types = readFileSync(dts, 'utf8').replace(/^import Long = .*\n/m, '');
   writeFileSync(dts, notice + types);
+}
+
+/**
+ * Leaves two types for each message in the comments that pbts reads: `IName` to encode, and `Name` as decoded. pbjs
+ * declares four, which would double the size of the library's declarations.
+ */
+function withTwoTypes(code: string): string {
+  const comment = /^ *\/\*\*\n(?: *\* .*\n)+ *\*\/\n\n?/gm;
+  return code
+    .replaceAll(comment, (text) => (/@augments|shape of a/i.test(text) ? '' : text))
+    .replaceAll(/^ *\* @type \{\{\n[\s\S]*?\}\}\n| & [\w.]+\$Shape/gm, '')
+    .replaceAll(
+      /^( *\* )@typedef \{Object\} (.*)\.(\w+)\.\$Properties/gm,
+      '$1@memberof $2\n$1@interface I$3',
+    )
+    .replaceAll(/(\w+)\.\$Properties/g, 'I$1');
 }
 
 /**

@@ -61,7 +61,7 @@ function emitDeclarations(sources: readonly string[]): void {
 }
 
 /** Matches the functions that create, encode and decode a message. */
-const codecs = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n *(?:constructor|public static)\b.*\n/gm;
+const codecs = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n *(?:constructor|static)\b.*\n/gm;
 /** Matches a message or enum declaration in a namespace, including its one-line doc comment. */
 const shape = /^( +)\/\*\* .* \*\/\n\1(?:interface|enum) (\w+) \{\n[\s\S]*?^\1\}\n/gm;
 const emptyNamespace = /^ *(?:declare )?namespace \w+ \{\s*\}\n/gm;
@@ -74,8 +74,7 @@ function pruneMessageTypes(declarations: string): string {
   let rest = declarations
     .replace(/^import .* from "protobufjs";\n/m, '')
     .replaceAll(codecs, '')
-    .replaceAll(/^( +)class (\w+) implements \w+ \{/gm, '$1interface $2 {')
-    .replaceAll(/^( +)public /gm, '$1');
+    .replaceAll(/^( +)class (\w+) \{/gm, '$1interface $2 {');
   for (let last = ''; rest !== last;) {
     last = rest;
     const referenced = new Set([...rest.matchAll(/\.(\w+)/g)].map(([, name]) => name));

@@ -4,21 +4,20 @@ import { bufferOf } from '../shared/keys/byte-string.ts';
 
 type Uint64 = ReturnType<protobuf.Reader['uint64']>;
 
-/**
- * A stricter protobuf reader. Unlike protobufjs, it rejects invalid UTF-8 (replacing the bytes could make two distinct
- * keys collide), out-of-bounds lengths, and integers too large for a number.
- */
+/** A protobuf reader that returns 64-bit fields as numbers, and rejects those that are too large. */
 export class StrictReader extends protobuf.BufferReader {
   static over(bytes: Buffer): StrictReader {
     return new StrictReader(bytes);
   }
 
-  override string(): string {
-    const length = this.uint32();
+  /** Returns a flat string. protobufjs concatenates short strings from pieces, which take more memory. */
+  override stringVerify(): string {
+    const length = this.size();
     const start = this.pos;
     this.skip(length);
     const bytes = bufferOf(this.buf);
     const text = bytes.toString('utf8', start, this.pos);
+    // Replacing invalid bytes could make two distinct keys collide.
     if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, this.pos)))
       throw new RangeError('a string is not valid UTF-8');
     return text;

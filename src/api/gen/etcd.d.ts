@@ -1,5 +1,6 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
 import * as $protobuf from "protobufjs";
+
 /** Namespace etcdserverpb. */
 export namespace etcdserverpb {
 
@@ -14,7 +15,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AuthRequest. */
-    class AuthRequest implements IAuthRequest {
+    class AuthRequest {
 
         /**
          * Constructs a new AuthRequest.
@@ -23,10 +24,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAuthRequest);
 
         /** AuthRequest name. */
-        public name: string;
+        name: string;
 
         /** AuthRequest password. */
-        public password: string;
+        password: string;
 
         /**
          * Encodes the specified AuthRequest message. Does not implicitly {@link etcdserverpb.AuthRequest.verify|verify} messages.
@@ -34,7 +35,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthRequest message from the specified reader or buffer.
@@ -44,7 +45,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRequest;
     }
 
     /** Properties of an AuthResponse. */
@@ -58,7 +59,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AuthResponse. */
-    class AuthResponse implements IAuthResponse {
+    class AuthResponse {
 
         /**
          * Constructs a new AuthResponse.
@@ -67,10 +68,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAuthResponse);
 
         /** AuthResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** AuthResponse token. */
-        public token: string;
+        token: string;
 
         /**
          * Encodes the specified AuthResponse message. Does not implicitly {@link etcdserverpb.AuthResponse.verify|verify} messages.
@@ -78,7 +79,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthResponse message from the specified reader or buffer.
@@ -88,7 +89,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthResponse;
     }
 
     /** Properties of an AuthStatusResponse. */
@@ -105,7 +106,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AuthStatusResponse. */
-    class AuthStatusResponse implements IAuthStatusResponse {
+    class AuthStatusResponse {
 
         /**
          * Constructs a new AuthStatusResponse.
@@ -114,13 +115,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAuthStatusResponse);
 
         /** AuthStatusResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** AuthStatusResponse enabled. */
-        public enabled: boolean;
+        enabled: boolean;
 
         /** AuthStatusResponse authRevision. */
-        public authRevision: number;
+        authRevision: number;
 
         /**
          * Encodes the specified AuthStatusResponse message. Does not implicitly {@link etcdserverpb.AuthStatusResponse.verify|verify} messages.
@@ -128,7 +129,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAuthStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AuthStatusResponse message from the specified reader or buffer.
@@ -138,7 +139,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse;
     }
 
     /** Properties of a ResponseHeader. */
@@ -158,7 +159,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a ResponseHeader. */
-    class ResponseHeader implements IResponseHeader {
+    class ResponseHeader {
 
         /**
          * Constructs a new ResponseHeader.
@@ -167,16 +168,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IResponseHeader);
 
         /** ResponseHeader clusterId. */
-        public clusterId: bigint;
+        clusterId: bigint;
 
         /** ResponseHeader memberId. */
-        public memberId: bigint;
+        memberId: bigint;
 
         /** ResponseHeader revision. */
-        public revision: number;
+        revision: number;
 
         /** ResponseHeader raftTerm. */
-        public raftTerm: number;
+        raftTerm: number;
 
         /**
          * Encodes the specified ResponseHeader message. Does not implicitly {@link etcdserverpb.ResponseHeader.verify|verify} messages.
@@ -184,7 +185,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseHeader, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IResponseHeader, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResponseHeader message from the specified reader or buffer.
@@ -194,7 +195,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseHeader;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseHeader;
     }
 
     /** Properties of a RangeRequest. */
@@ -241,7 +242,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a RangeRequest. */
-    class RangeRequest implements IRangeRequest {
+    class RangeRequest {
 
         /**
          * Constructs a new RangeRequest.
@@ -250,43 +251,43 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IRangeRequest);
 
         /** RangeRequest key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** RangeRequest rangeEnd. */
-        public rangeEnd: Uint8Array;
+        rangeEnd: Uint8Array;
 
         /** RangeRequest limit. */
-        public limit: number;
+        limit: number;
 
         /** RangeRequest revision. */
-        public revision: number;
+        revision: number;
 
         /** RangeRequest sortOrder. */
-        public sortOrder: etcdserverpb.RangeRequest.SortOrder;
+        sortOrder: etcdserverpb.RangeRequest.SortOrder;
 
         /** RangeRequest sortTarget. */
-        public sortTarget: etcdserverpb.RangeRequest.SortTarget;
+        sortTarget: etcdserverpb.RangeRequest.SortTarget;
 
         /** RangeRequest serializable. */
-        public serializable: boolean;
+        serializable: boolean;
 
         /** RangeRequest keysOnly. */
-        public keysOnly: boolean;
+        keysOnly: boolean;
 
         /** RangeRequest countOnly. */
-        public countOnly: boolean;
+        countOnly: boolean;
 
         /** RangeRequest minModRevision. */
-        public minModRevision: number;
+        minModRevision: number;
 
         /** RangeRequest maxModRevision. */
-        public maxModRevision: number;
+        maxModRevision: number;
 
         /** RangeRequest minCreateRevision. */
-        public minCreateRevision: number;
+        minCreateRevision: number;
 
         /** RangeRequest maxCreateRevision. */
-        public maxCreateRevision: number;
+        maxCreateRevision: number;
 
         /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcdserverpb.RangeRequest.verify|verify} messages.
@@ -294,7 +295,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeRequest message from the specified reader or buffer.
@@ -304,24 +305,40 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeRequest;
     }
 
     namespace RangeRequest {
 
         /** SortOrder enum. */
         enum SortOrder {
+
+            /** NONE value */
             NONE = 0,
+
+            /** ASCEND value */
             ASCEND = 1,
+
+            /** DESCEND value */
             DESCEND = 2
         }
 
         /** SortTarget enum. */
         enum SortTarget {
+
+            /** KEY value */
             KEY = 0,
+
+            /** VERSION value */
             VERSION = 1,
+
+            /** CREATE value */
             CREATE = 2,
+
+            /** MOD value */
             MOD = 3,
+
+            /** VALUE value */
             VALUE = 4
         }
     }
@@ -343,7 +360,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a RangeResponse. */
-    class RangeResponse implements IRangeResponse {
+    class RangeResponse {
 
         /**
          * Constructs a new RangeResponse.
@@ -352,16 +369,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IRangeResponse);
 
         /** RangeResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** RangeResponse kvs. */
-        public kvs: mvccpb.IKeyValue[];
+        kvs: mvccpb.IKeyValue[];
 
         /** RangeResponse more. */
-        public more: boolean;
+        more: boolean;
 
         /** RangeResponse count. */
-        public count: number;
+        count: number;
 
         /**
          * Encodes the specified RangeResponse message. Does not implicitly {@link etcdserverpb.RangeResponse.verify|verify} messages.
@@ -369,7 +386,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeResponse message from the specified reader or buffer.
@@ -379,7 +396,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeResponse;
     }
 
     /** Properties of a RangeStreamResponse. */
@@ -390,7 +407,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a RangeStreamResponse. */
-    class RangeStreamResponse implements IRangeStreamResponse {
+    class RangeStreamResponse {
 
         /**
          * Constructs a new RangeStreamResponse.
@@ -399,7 +416,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IRangeStreamResponse);
 
         /** RangeStreamResponse rangeResponse. */
-        public rangeResponse?: (etcdserverpb.IRangeResponse|null);
+        rangeResponse?: (etcdserverpb.IRangeResponse|null);
 
         /**
          * Encodes the specified RangeStreamResponse message. Does not implicitly {@link etcdserverpb.RangeStreamResponse.verify|verify} messages.
@@ -407,7 +424,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IRangeStreamResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RangeStreamResponse message from the specified reader or buffer.
@@ -417,7 +434,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeStreamResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeStreamResponse;
     }
 
     /** Properties of a PutRequest. */
@@ -443,7 +460,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a PutRequest. */
-    class PutRequest implements IPutRequest {
+    class PutRequest {
 
         /**
          * Constructs a new PutRequest.
@@ -452,22 +469,22 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IPutRequest);
 
         /** PutRequest key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** PutRequest value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /** PutRequest lease. */
-        public lease: bigint;
+        lease: bigint;
 
         /** PutRequest prevKv. */
-        public prevKv: boolean;
+        prevKv: boolean;
 
         /** PutRequest ignoreValue. */
-        public ignoreValue: boolean;
+        ignoreValue: boolean;
 
         /** PutRequest ignoreLease. */
-        public ignoreLease: boolean;
+        ignoreLease: boolean;
 
         /**
          * Encodes the specified PutRequest message. Does not implicitly {@link etcdserverpb.PutRequest.verify|verify} messages.
@@ -475,7 +492,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a PutRequest message from the specified reader or buffer.
@@ -485,7 +502,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutRequest;
     }
 
     /** Properties of a PutResponse. */
@@ -499,7 +516,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a PutResponse. */
-    class PutResponse implements IPutResponse {
+    class PutResponse {
 
         /**
          * Constructs a new PutResponse.
@@ -508,10 +525,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IPutResponse);
 
         /** PutResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** PutResponse prevKv. */
-        public prevKv?: (mvccpb.IKeyValue|null);
+        prevKv?: (mvccpb.IKeyValue|null);
 
         /**
          * Encodes the specified PutResponse message. Does not implicitly {@link etcdserverpb.PutResponse.verify|verify} messages.
@@ -519,7 +536,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a PutResponse message from the specified reader or buffer.
@@ -529,7 +546,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutResponse;
     }
 
     /** Properties of a DeleteRangeRequest. */
@@ -546,7 +563,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DeleteRangeRequest. */
-    class DeleteRangeRequest implements IDeleteRangeRequest {
+    class DeleteRangeRequest {
 
         /**
          * Constructs a new DeleteRangeRequest.
@@ -555,13 +572,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IDeleteRangeRequest);
 
         /** DeleteRangeRequest key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** DeleteRangeRequest rangeEnd. */
-        public rangeEnd: Uint8Array;
+        rangeEnd: Uint8Array;
 
         /** DeleteRangeRequest prevKv. */
-        public prevKv: boolean;
+        prevKv: boolean;
 
         /**
          * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link etcdserverpb.DeleteRangeRequest.verify|verify} messages.
@@ -569,7 +586,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -579,7 +596,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeRequest;
     }
 
     /** Properties of a DeleteRangeResponse. */
@@ -596,7 +613,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DeleteRangeResponse. */
-    class DeleteRangeResponse implements IDeleteRangeResponse {
+    class DeleteRangeResponse {
 
         /**
          * Constructs a new DeleteRangeResponse.
@@ -605,13 +622,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IDeleteRangeResponse);
 
         /** DeleteRangeResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** DeleteRangeResponse deleted. */
-        public deleted: number;
+        deleted: number;
 
         /** DeleteRangeResponse prevKvs. */
-        public prevKvs: mvccpb.IKeyValue[];
+        prevKvs: mvccpb.IKeyValue[];
 
         /**
          * Encodes the specified DeleteRangeResponse message. Does not implicitly {@link etcdserverpb.DeleteRangeResponse.verify|verify} messages.
@@ -619,7 +636,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -629,7 +646,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeResponse;
     }
 
     /** Properties of a RequestOp. */
@@ -646,10 +663,13 @@ export namespace etcdserverpb {
 
         /** RequestOp requestTxn */
         requestTxn?: (etcdserverpb.ITxnRequest|null);
+
+        /** RequestOp request */
+        request?: ("requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn");
     }
 
     /** Represents a RequestOp. */
-    class RequestOp implements IRequestOp {
+    class RequestOp {
 
         /**
          * Constructs a new RequestOp.
@@ -658,19 +678,19 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IRequestOp);
 
         /** RequestOp requestRange. */
-        public requestRange?: (etcdserverpb.IRangeRequest|null);
+        requestRange?: (etcdserverpb.IRangeRequest|null);
 
         /** RequestOp requestPut. */
-        public requestPut?: (etcdserverpb.IPutRequest|null);
+        requestPut?: (etcdserverpb.IPutRequest|null);
 
         /** RequestOp requestDeleteRange. */
-        public requestDeleteRange?: (etcdserverpb.IDeleteRangeRequest|null);
+        requestDeleteRange?: (etcdserverpb.IDeleteRangeRequest|null);
 
         /** RequestOp requestTxn. */
-        public requestTxn?: (etcdserverpb.ITxnRequest|null);
+        requestTxn?: (etcdserverpb.ITxnRequest|null);
 
         /** RequestOp request. */
-        public request?: ("requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn");
+        request?: ("requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn");
 
         /**
          * Encodes the specified RequestOp message. Does not implicitly {@link etcdserverpb.RequestOp.verify|verify} messages.
@@ -678,7 +698,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IRequestOp, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IRequestOp, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RequestOp message from the specified reader or buffer.
@@ -688,7 +708,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RequestOp;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RequestOp;
     }
 
     /** Properties of a ResponseOp. */
@@ -705,10 +725,13 @@ export namespace etcdserverpb {
 
         /** ResponseOp responseTxn */
         responseTxn?: (etcdserverpb.ITxnResponse|null);
+
+        /** ResponseOp response */
+        response?: ("responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn");
     }
 
     /** Represents a ResponseOp. */
-    class ResponseOp implements IResponseOp {
+    class ResponseOp {
 
         /**
          * Constructs a new ResponseOp.
@@ -717,19 +740,19 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IResponseOp);
 
         /** ResponseOp responseRange. */
-        public responseRange?: (etcdserverpb.IRangeResponse|null);
+        responseRange?: (etcdserverpb.IRangeResponse|null);
 
         /** ResponseOp responsePut. */
-        public responsePut?: (etcdserverpb.IPutResponse|null);
+        responsePut?: (etcdserverpb.IPutResponse|null);
 
         /** ResponseOp responseDeleteRange. */
-        public responseDeleteRange?: (etcdserverpb.IDeleteRangeResponse|null);
+        responseDeleteRange?: (etcdserverpb.IDeleteRangeResponse|null);
 
         /** ResponseOp responseTxn. */
-        public responseTxn?: (etcdserverpb.ITxnResponse|null);
+        responseTxn?: (etcdserverpb.ITxnResponse|null);
 
         /** ResponseOp response. */
-        public response?: ("responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn");
+        response?: ("responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn");
 
         /**
          * Encodes the specified ResponseOp message. Does not implicitly {@link etcdserverpb.ResponseOp.verify|verify} messages.
@@ -737,7 +760,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IResponseOp, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IResponseOp, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResponseOp message from the specified reader or buffer.
@@ -747,7 +770,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseOp;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseOp;
     }
 
     /** Properties of a Compare. */
@@ -779,10 +802,13 @@ export namespace etcdserverpb {
 
         /** Compare rangeEnd */
         rangeEnd?: (Uint8Array|null);
+
+        /** Compare targetUnion */
+        targetUnion?: ("version"|"createRevision"|"modRevision"|"value"|"lease");
     }
 
     /** Represents a Compare. */
-    class Compare implements ICompare {
+    class Compare {
 
         /**
          * Constructs a new Compare.
@@ -791,34 +817,34 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ICompare);
 
         /** Compare result. */
-        public result: etcdserverpb.Compare.CompareResult;
+        result: etcdserverpb.Compare.CompareResult;
 
         /** Compare target. */
-        public target: etcdserverpb.Compare.CompareTarget;
+        target: etcdserverpb.Compare.CompareTarget;
 
         /** Compare key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** Compare version. */
-        public version?: (number|null);
+        version?: (number|null);
 
         /** Compare createRevision. */
-        public createRevision?: (number|null);
+        createRevision?: (number|null);
 
         /** Compare modRevision. */
-        public modRevision?: (number|null);
+        modRevision?: (number|null);
 
         /** Compare value. */
-        public value?: (Uint8Array|null);
+        value?: (Uint8Array|null);
 
         /** Compare lease. */
-        public lease?: (bigint|null);
+        lease?: (bigint|null);
 
         /** Compare rangeEnd. */
-        public rangeEnd: Uint8Array;
+        rangeEnd: Uint8Array;
 
         /** Compare targetUnion. */
-        public targetUnion?: ("version"|"createRevision"|"modRevision"|"value"|"lease");
+        targetUnion?: ("version"|"createRevision"|"modRevision"|"value"|"lease");
 
         /**
          * Encodes the specified Compare message. Does not implicitly {@link etcdserverpb.Compare.verify|verify} messages.
@@ -826,7 +852,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Compare message from the specified reader or buffer.
@@ -836,25 +862,43 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Compare;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Compare;
     }
 
     namespace Compare {
 
         /** CompareResult enum. */
         enum CompareResult {
+
+            /** EQUAL value */
             EQUAL = 0,
+
+            /** GREATER value */
             GREATER = 1,
+
+            /** LESS value */
             LESS = 2,
+
+            /** NOT_EQUAL value */
             NOT_EQUAL = 3
         }
 
         /** CompareTarget enum. */
         enum CompareTarget {
+
+            /** VERSION value */
             VERSION = 0,
+
+            /** CREATE value */
             CREATE = 1,
+
+            /** MOD value */
             MOD = 2,
+
+            /** VALUE value */
             VALUE = 3,
+
+            /** LEASE value */
             LEASE = 4
         }
     }
@@ -873,7 +917,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a TxnRequest. */
-    class TxnRequest implements ITxnRequest {
+    class TxnRequest {
 
         /**
          * Constructs a new TxnRequest.
@@ -882,13 +926,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ITxnRequest);
 
         /** TxnRequest compare. */
-        public compare: etcdserverpb.ICompare[];
+        compare: etcdserverpb.ICompare[];
 
         /** TxnRequest success. */
-        public success: etcdserverpb.IRequestOp[];
+        success: etcdserverpb.IRequestOp[];
 
         /** TxnRequest failure. */
-        public failure: etcdserverpb.IRequestOp[];
+        failure: etcdserverpb.IRequestOp[];
 
         /**
          * Encodes the specified TxnRequest message. Does not implicitly {@link etcdserverpb.TxnRequest.verify|verify} messages.
@@ -896,7 +940,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a TxnRequest message from the specified reader or buffer.
@@ -906,7 +950,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnRequest;
     }
 
     /** Properties of a TxnResponse. */
@@ -923,7 +967,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a TxnResponse. */
-    class TxnResponse implements ITxnResponse {
+    class TxnResponse {
 
         /**
          * Constructs a new TxnResponse.
@@ -932,13 +976,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ITxnResponse);
 
         /** TxnResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** TxnResponse succeeded. */
-        public succeeded: boolean;
+        succeeded: boolean;
 
         /** TxnResponse responses. */
-        public responses: etcdserverpb.IResponseOp[];
+        responses: etcdserverpb.IResponseOp[];
 
         /**
          * Encodes the specified TxnResponse message. Does not implicitly {@link etcdserverpb.TxnResponse.verify|verify} messages.
@@ -946,7 +990,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a TxnResponse message from the specified reader or buffer.
@@ -956,7 +1000,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnResponse;
     }
 
     /** Properties of a CompactionRequest. */
@@ -970,7 +1014,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a CompactionRequest. */
-    class CompactionRequest implements ICompactionRequest {
+    class CompactionRequest {
 
         /**
          * Constructs a new CompactionRequest.
@@ -979,10 +1023,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ICompactionRequest);
 
         /** CompactionRequest revision. */
-        public revision: number;
+        revision: number;
 
         /** CompactionRequest physical. */
-        public physical: boolean;
+        physical: boolean;
 
         /**
          * Encodes the specified CompactionRequest message. Does not implicitly {@link etcdserverpb.CompactionRequest.verify|verify} messages.
@@ -990,7 +1034,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ICompactionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CompactionRequest message from the specified reader or buffer.
@@ -1000,7 +1044,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionRequest;
     }
 
     /** Properties of a CompactionResponse. */
@@ -1011,7 +1055,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a CompactionResponse. */
-    class CompactionResponse implements ICompactionResponse {
+    class CompactionResponse {
 
         /**
          * Constructs a new CompactionResponse.
@@ -1020,7 +1064,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ICompactionResponse);
 
         /** CompactionResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified CompactionResponse message. Does not implicitly {@link etcdserverpb.CompactionResponse.verify|verify} messages.
@@ -1028,7 +1072,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ICompactionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ICompactionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CompactionResponse message from the specified reader or buffer.
@@ -1038,7 +1082,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionResponse;
     }
 
     /** Properties of a Member. */
@@ -1061,7 +1105,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a Member. */
-    class Member implements IMember {
+    class Member {
 
         /**
          * Constructs a new Member.
@@ -1070,19 +1114,19 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMember);
 
         /** Member ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** Member name. */
-        public name: string;
+        name: string;
 
         /** Member peerURLs. */
-        public peerURLs: string[];
+        peerURLs: string[];
 
         /** Member clientURLs. */
-        public clientURLs: string[];
+        clientURLs: string[];
 
         /** Member isLearner. */
-        public isLearner: boolean;
+        isLearner: boolean;
 
         /**
          * Encodes the specified Member message. Does not implicitly {@link etcdserverpb.Member.verify|verify} messages.
@@ -1090,7 +1134,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMember, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Member message from the specified reader or buffer.
@@ -1100,7 +1144,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Member;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Member;
     }
 
     /** Properties of a MemberAddRequest. */
@@ -1114,7 +1158,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberAddRequest. */
-    class MemberAddRequest implements IMemberAddRequest {
+    class MemberAddRequest {
 
         /**
          * Constructs a new MemberAddRequest.
@@ -1123,10 +1167,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberAddRequest);
 
         /** MemberAddRequest peerURLs. */
-        public peerURLs: string[];
+        peerURLs: string[];
 
         /** MemberAddRequest isLearner. */
-        public isLearner: boolean;
+        isLearner: boolean;
 
         /**
          * Encodes the specified MemberAddRequest message. Does not implicitly {@link etcdserverpb.MemberAddRequest.verify|verify} messages.
@@ -1134,7 +1178,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberAddRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberAddRequest message from the specified reader or buffer.
@@ -1144,7 +1188,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddRequest;
     }
 
     /** Properties of a MemberAddResponse. */
@@ -1161,7 +1205,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberAddResponse. */
-    class MemberAddResponse implements IMemberAddResponse {
+    class MemberAddResponse {
 
         /**
          * Constructs a new MemberAddResponse.
@@ -1170,13 +1214,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberAddResponse);
 
         /** MemberAddResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** MemberAddResponse member. */
-        public member?: (etcdserverpb.IMember|null);
+        member?: (etcdserverpb.IMember|null);
 
         /** MemberAddResponse members. */
-        public members: etcdserverpb.IMember[];
+        members: etcdserverpb.IMember[];
 
         /**
          * Encodes the specified MemberAddResponse message. Does not implicitly {@link etcdserverpb.MemberAddResponse.verify|verify} messages.
@@ -1184,7 +1228,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberAddResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberAddResponse message from the specified reader or buffer.
@@ -1194,7 +1238,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddResponse;
     }
 
     /** Properties of a MemberRemoveRequest. */
@@ -1205,7 +1249,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberRemoveRequest. */
-    class MemberRemoveRequest implements IMemberRemoveRequest {
+    class MemberRemoveRequest {
 
         /**
          * Constructs a new MemberRemoveRequest.
@@ -1214,7 +1258,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberRemoveRequest);
 
         /** MemberRemoveRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified MemberRemoveRequest message. Does not implicitly {@link etcdserverpb.MemberRemoveRequest.verify|verify} messages.
@@ -1222,7 +1266,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberRemoveRequest message from the specified reader or buffer.
@@ -1232,7 +1276,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveRequest;
     }
 
     /** Properties of a MemberRemoveResponse. */
@@ -1246,7 +1290,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberRemoveResponse. */
-    class MemberRemoveResponse implements IMemberRemoveResponse {
+    class MemberRemoveResponse {
 
         /**
          * Constructs a new MemberRemoveResponse.
@@ -1255,10 +1299,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberRemoveResponse);
 
         /** MemberRemoveResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** MemberRemoveResponse members. */
-        public members: etcdserverpb.IMember[];
+        members: etcdserverpb.IMember[];
 
         /**
          * Encodes the specified MemberRemoveResponse message. Does not implicitly {@link etcdserverpb.MemberRemoveResponse.verify|verify} messages.
@@ -1266,7 +1310,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberRemoveResponse message from the specified reader or buffer.
@@ -1276,7 +1320,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveResponse;
     }
 
     /** Properties of a MemberUpdateRequest. */
@@ -1290,7 +1334,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberUpdateRequest. */
-    class MemberUpdateRequest implements IMemberUpdateRequest {
+    class MemberUpdateRequest {
 
         /**
          * Constructs a new MemberUpdateRequest.
@@ -1299,10 +1343,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberUpdateRequest);
 
         /** MemberUpdateRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** MemberUpdateRequest peerURLs. */
-        public peerURLs: string[];
+        peerURLs: string[];
 
         /**
          * Encodes the specified MemberUpdateRequest message. Does not implicitly {@link etcdserverpb.MemberUpdateRequest.verify|verify} messages.
@@ -1310,7 +1354,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberUpdateRequest message from the specified reader or buffer.
@@ -1320,7 +1364,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateRequest;
     }
 
     /** Properties of a MemberUpdateResponse. */
@@ -1334,7 +1378,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberUpdateResponse. */
-    class MemberUpdateResponse implements IMemberUpdateResponse {
+    class MemberUpdateResponse {
 
         /**
          * Constructs a new MemberUpdateResponse.
@@ -1343,10 +1387,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberUpdateResponse);
 
         /** MemberUpdateResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** MemberUpdateResponse members. */
-        public members: etcdserverpb.IMember[];
+        members: etcdserverpb.IMember[];
 
         /**
          * Encodes the specified MemberUpdateResponse message. Does not implicitly {@link etcdserverpb.MemberUpdateResponse.verify|verify} messages.
@@ -1354,7 +1398,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberUpdateResponse message from the specified reader or buffer.
@@ -1364,7 +1408,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateResponse;
     }
 
     /** Properties of a MemberListRequest. */
@@ -1375,7 +1419,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberListRequest. */
-    class MemberListRequest implements IMemberListRequest {
+    class MemberListRequest {
 
         /**
          * Constructs a new MemberListRequest.
@@ -1384,7 +1428,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberListRequest);
 
         /** MemberListRequest linearizable. */
-        public linearizable: boolean;
+        linearizable: boolean;
 
         /**
          * Encodes the specified MemberListRequest message. Does not implicitly {@link etcdserverpb.MemberListRequest.verify|verify} messages.
@@ -1392,7 +1436,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberListRequest message from the specified reader or buffer.
@@ -1402,7 +1446,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListRequest;
     }
 
     /** Properties of a MemberListResponse. */
@@ -1416,7 +1460,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberListResponse. */
-    class MemberListResponse implements IMemberListResponse {
+    class MemberListResponse {
 
         /**
          * Constructs a new MemberListResponse.
@@ -1425,10 +1469,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberListResponse);
 
         /** MemberListResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** MemberListResponse members. */
-        public members: etcdserverpb.IMember[];
+        members: etcdserverpb.IMember[];
 
         /**
          * Encodes the specified MemberListResponse message. Does not implicitly {@link etcdserverpb.MemberListResponse.verify|verify} messages.
@@ -1436,7 +1480,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberListResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberListResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberListResponse message from the specified reader or buffer.
@@ -1446,7 +1490,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListResponse;
     }
 
     /** Properties of a MemberPromoteRequest. */
@@ -1457,7 +1501,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberPromoteRequest. */
-    class MemberPromoteRequest implements IMemberPromoteRequest {
+    class MemberPromoteRequest {
 
         /**
          * Constructs a new MemberPromoteRequest.
@@ -1466,7 +1510,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberPromoteRequest);
 
         /** MemberPromoteRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified MemberPromoteRequest message. Does not implicitly {@link etcdserverpb.MemberPromoteRequest.verify|verify} messages.
@@ -1474,7 +1518,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberPromoteRequest message from the specified reader or buffer.
@@ -1484,7 +1528,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteRequest;
     }
 
     /** Properties of a MemberPromoteResponse. */
@@ -1498,7 +1542,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MemberPromoteResponse. */
-    class MemberPromoteResponse implements IMemberPromoteResponse {
+    class MemberPromoteResponse {
 
         /**
          * Constructs a new MemberPromoteResponse.
@@ -1507,10 +1551,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMemberPromoteResponse);
 
         /** MemberPromoteResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** MemberPromoteResponse members. */
-        public members: etcdserverpb.IMember[];
+        members: etcdserverpb.IMember[];
 
         /**
          * Encodes the specified MemberPromoteResponse message. Does not implicitly {@link etcdserverpb.MemberPromoteResponse.verify|verify} messages.
@@ -1518,7 +1562,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MemberPromoteResponse message from the specified reader or buffer.
@@ -1528,7 +1572,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteResponse;
     }
 
     /** Properties of a LeaseGrantRequest. */
@@ -1542,7 +1586,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseGrantRequest. */
-    class LeaseGrantRequest implements ILeaseGrantRequest {
+    class LeaseGrantRequest {
 
         /**
          * Constructs a new LeaseGrantRequest.
@@ -1551,10 +1595,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseGrantRequest);
 
         /** LeaseGrantRequest TTL. */
-        public TTL: number;
+        TTL: number;
 
         /** LeaseGrantRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified LeaseGrantRequest message. Does not implicitly {@link etcdserverpb.LeaseGrantRequest.verify|verify} messages.
@@ -1562,7 +1606,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseGrantRequest message from the specified reader or buffer.
@@ -1572,7 +1616,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantRequest;
     }
 
     /** Properties of a LeaseGrantResponse. */
@@ -1592,7 +1636,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseGrantResponse. */
-    class LeaseGrantResponse implements ILeaseGrantResponse {
+    class LeaseGrantResponse {
 
         /**
          * Constructs a new LeaseGrantResponse.
@@ -1601,16 +1645,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseGrantResponse);
 
         /** LeaseGrantResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LeaseGrantResponse ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** LeaseGrantResponse TTL. */
-        public TTL: number;
+        TTL: number;
 
         /** LeaseGrantResponse error. */
-        public error: string;
+        error: string;
 
         /**
          * Encodes the specified LeaseGrantResponse message. Does not implicitly {@link etcdserverpb.LeaseGrantResponse.verify|verify} messages.
@@ -1618,7 +1662,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseGrantResponse message from the specified reader or buffer.
@@ -1628,7 +1672,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantResponse;
     }
 
     /** Properties of a LeaseRevokeRequest. */
@@ -1639,7 +1683,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseRevokeRequest. */
-    class LeaseRevokeRequest implements ILeaseRevokeRequest {
+    class LeaseRevokeRequest {
 
         /**
          * Constructs a new LeaseRevokeRequest.
@@ -1648,7 +1692,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseRevokeRequest);
 
         /** LeaseRevokeRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified LeaseRevokeRequest message. Does not implicitly {@link etcdserverpb.LeaseRevokeRequest.verify|verify} messages.
@@ -1656,7 +1700,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseRevokeRequest message from the specified reader or buffer.
@@ -1666,7 +1710,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeRequest;
     }
 
     /** Properties of a LeaseRevokeResponse. */
@@ -1677,7 +1721,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseRevokeResponse. */
-    class LeaseRevokeResponse implements ILeaseRevokeResponse {
+    class LeaseRevokeResponse {
 
         /**
          * Constructs a new LeaseRevokeResponse.
@@ -1686,7 +1730,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseRevokeResponse);
 
         /** LeaseRevokeResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified LeaseRevokeResponse message. Does not implicitly {@link etcdserverpb.LeaseRevokeResponse.verify|verify} messages.
@@ -1694,7 +1738,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseRevokeResponse message from the specified reader or buffer.
@@ -1704,7 +1748,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeResponse;
     }
 
     /** Properties of a LeaseKeepAliveRequest. */
@@ -1715,7 +1759,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseKeepAliveRequest. */
-    class LeaseKeepAliveRequest implements ILeaseKeepAliveRequest {
+    class LeaseKeepAliveRequest {
 
         /**
          * Constructs a new LeaseKeepAliveRequest.
@@ -1724,7 +1768,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseKeepAliveRequest);
 
         /** LeaseKeepAliveRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified LeaseKeepAliveRequest message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveRequest.verify|verify} messages.
@@ -1732,7 +1776,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseKeepAliveRequest message from the specified reader or buffer.
@@ -1742,7 +1786,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveRequest;
     }
 
     /** Properties of a LeaseKeepAliveResponse. */
@@ -1759,7 +1803,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseKeepAliveResponse. */
-    class LeaseKeepAliveResponse implements ILeaseKeepAliveResponse {
+    class LeaseKeepAliveResponse {
 
         /**
          * Constructs a new LeaseKeepAliveResponse.
@@ -1768,13 +1812,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseKeepAliveResponse);
 
         /** LeaseKeepAliveResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LeaseKeepAliveResponse ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** LeaseKeepAliveResponse TTL. */
-        public TTL: number;
+        TTL: number;
 
         /**
          * Encodes the specified LeaseKeepAliveResponse message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveResponse.verify|verify} messages.
@@ -1782,7 +1826,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseKeepAliveResponse message from the specified reader or buffer.
@@ -1792,7 +1836,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveResponse;
     }
 
     /** Properties of a LeaseTimeToLiveRequest. */
@@ -1806,7 +1850,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseTimeToLiveRequest. */
-    class LeaseTimeToLiveRequest implements ILeaseTimeToLiveRequest {
+    class LeaseTimeToLiveRequest {
 
         /**
          * Constructs a new LeaseTimeToLiveRequest.
@@ -1815,10 +1859,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseTimeToLiveRequest);
 
         /** LeaseTimeToLiveRequest ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** LeaseTimeToLiveRequest keys. */
-        public keys: boolean;
+        keys: boolean;
 
         /**
          * Encodes the specified LeaseTimeToLiveRequest message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveRequest.verify|verify} messages.
@@ -1826,7 +1870,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseTimeToLiveRequest message from the specified reader or buffer.
@@ -1836,7 +1880,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveRequest;
     }
 
     /** Properties of a LeaseTimeToLiveResponse. */
@@ -1859,7 +1903,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseTimeToLiveResponse. */
-    class LeaseTimeToLiveResponse implements ILeaseTimeToLiveResponse {
+    class LeaseTimeToLiveResponse {
 
         /**
          * Constructs a new LeaseTimeToLiveResponse.
@@ -1868,19 +1912,19 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseTimeToLiveResponse);
 
         /** LeaseTimeToLiveResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LeaseTimeToLiveResponse ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /** LeaseTimeToLiveResponse TTL. */
-        public TTL: number;
+        TTL: number;
 
         /** LeaseTimeToLiveResponse grantedTTL. */
-        public grantedTTL: number;
+        grantedTTL: number;
 
         /** LeaseTimeToLiveResponse keys. */
-        public keys: Uint8Array[];
+        keys: Uint8Array[];
 
         /**
          * Encodes the specified LeaseTimeToLiveResponse message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveResponse.verify|verify} messages.
@@ -1888,7 +1932,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseTimeToLiveResponse message from the specified reader or buffer.
@@ -1898,7 +1942,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveResponse;
     }
 
     /** Properties of a LeaseLeasesRequest. */
@@ -1906,7 +1950,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseLeasesRequest. */
-    class LeaseLeasesRequest implements ILeaseLeasesRequest {
+    class LeaseLeasesRequest {
 
         /**
          * Constructs a new LeaseLeasesRequest.
@@ -1920,7 +1964,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseLeasesRequest message from the specified reader or buffer.
@@ -1930,7 +1974,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesRequest;
     }
 
     /** Properties of a LeaseStatus. */
@@ -1941,7 +1985,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseStatus. */
-    class LeaseStatus implements ILeaseStatus {
+    class LeaseStatus {
 
         /**
          * Constructs a new LeaseStatus.
@@ -1950,7 +1994,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseStatus);
 
         /** LeaseStatus ID. */
-        public ID: bigint;
+        ID: bigint;
 
         /**
          * Encodes the specified LeaseStatus message. Does not implicitly {@link etcdserverpb.LeaseStatus.verify|verify} messages.
@@ -1958,7 +2002,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseStatus message from the specified reader or buffer.
@@ -1968,7 +2012,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseStatus;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseStatus;
     }
 
     /** Properties of a LeaseLeasesResponse. */
@@ -1982,7 +2026,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a LeaseLeasesResponse. */
-    class LeaseLeasesResponse implements ILeaseLeasesResponse {
+    class LeaseLeasesResponse {
 
         /**
          * Constructs a new LeaseLeasesResponse.
@@ -1991,10 +2035,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ILeaseLeasesResponse);
 
         /** LeaseLeasesResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LeaseLeasesResponse leases. */
-        public leases: etcdserverpb.ILeaseStatus[];
+        leases: etcdserverpb.ILeaseStatus[];
 
         /**
          * Encodes the specified LeaseLeasesResponse message. Does not implicitly {@link etcdserverpb.LeaseLeasesResponse.verify|verify} messages.
@@ -2002,7 +2046,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaseLeasesResponse message from the specified reader or buffer.
@@ -2012,13 +2056,19 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesResponse;
     }
 
     /** AlarmType enum. */
     enum AlarmType {
+
+        /** NONE value */
         NONE = 0,
+
+        /** NOSPACE value */
         NOSPACE = 1,
+
+        /** CORRUPT value */
         CORRUPT = 2
     }
 
@@ -2036,7 +2086,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AlarmRequest. */
-    class AlarmRequest implements IAlarmRequest {
+    class AlarmRequest {
 
         /**
          * Constructs a new AlarmRequest.
@@ -2045,13 +2095,13 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAlarmRequest);
 
         /** AlarmRequest action. */
-        public action: etcdserverpb.AlarmRequest.AlarmAction;
+        action: etcdserverpb.AlarmRequest.AlarmAction;
 
         /** AlarmRequest memberID. */
-        public memberID: bigint;
+        memberID: bigint;
 
         /** AlarmRequest alarm. */
-        public alarm: etcdserverpb.AlarmType;
+        alarm: etcdserverpb.AlarmType;
 
         /**
          * Encodes the specified AlarmRequest message. Does not implicitly {@link etcdserverpb.AlarmRequest.verify|verify} messages.
@@ -2059,7 +2109,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAlarmRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmRequest message from the specified reader or buffer.
@@ -2069,15 +2119,21 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmRequest;
     }
 
     namespace AlarmRequest {
 
         /** AlarmAction enum. */
         enum AlarmAction {
+
+            /** GET value */
             GET = 0,
+
+            /** ACTIVATE value */
             ACTIVATE = 1,
+
+            /** DEACTIVATE value */
             DEACTIVATE = 2
         }
     }
@@ -2093,7 +2149,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AlarmMember. */
-    class AlarmMember implements IAlarmMember {
+    class AlarmMember {
 
         /**
          * Constructs a new AlarmMember.
@@ -2102,10 +2158,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAlarmMember);
 
         /** AlarmMember memberID. */
-        public memberID: bigint;
+        memberID: bigint;
 
         /** AlarmMember alarm. */
-        public alarm: etcdserverpb.AlarmType;
+        alarm: etcdserverpb.AlarmType;
 
         /**
          * Encodes the specified AlarmMember message. Does not implicitly {@link etcdserverpb.AlarmMember.verify|verify} messages.
@@ -2113,7 +2169,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmMember, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAlarmMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmMember message from the specified reader or buffer.
@@ -2123,7 +2179,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmMember;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmMember;
     }
 
     /** Properties of an AlarmResponse. */
@@ -2137,7 +2193,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents an AlarmResponse. */
-    class AlarmResponse implements IAlarmResponse {
+    class AlarmResponse {
 
         /**
          * Constructs a new AlarmResponse.
@@ -2146,10 +2202,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IAlarmResponse);
 
         /** AlarmResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** AlarmResponse alarms. */
-        public alarms: etcdserverpb.IAlarmMember[];
+        alarms: etcdserverpb.IAlarmMember[];
 
         /**
          * Encodes the specified AlarmResponse message. Does not implicitly {@link etcdserverpb.AlarmResponse.verify|verify} messages.
@@ -2157,7 +2213,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IAlarmResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IAlarmResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an AlarmResponse message from the specified reader or buffer.
@@ -2167,7 +2223,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmResponse;
     }
 
     /** Properties of a StatusRequest. */
@@ -2175,7 +2231,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a StatusRequest. */
-    class StatusRequest implements IStatusRequest {
+    class StatusRequest {
 
         /**
          * Constructs a new StatusRequest.
@@ -2189,7 +2245,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a StatusRequest message from the specified reader or buffer.
@@ -2199,7 +2255,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusRequest;
     }
 
     /** Properties of a StatusResponse. */
@@ -2246,7 +2302,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a StatusResponse. */
-    class StatusResponse implements IStatusResponse {
+    class StatusResponse {
 
         /**
          * Constructs a new StatusResponse.
@@ -2255,43 +2311,43 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IStatusResponse);
 
         /** StatusResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** StatusResponse version. */
-        public version: string;
+        version: string;
 
         /** StatusResponse dbSize. */
-        public dbSize: number;
+        dbSize: number;
 
         /** StatusResponse leader. */
-        public leader: bigint;
+        leader: bigint;
 
         /** StatusResponse raftIndex. */
-        public raftIndex: number;
+        raftIndex: number;
 
         /** StatusResponse raftTerm. */
-        public raftTerm: number;
+        raftTerm: number;
 
         /** StatusResponse raftAppliedIndex. */
-        public raftAppliedIndex: number;
+        raftAppliedIndex: number;
 
         /** StatusResponse errors. */
-        public errors: string[];
+        errors: string[];
 
         /** StatusResponse dbSizeInUse. */
-        public dbSizeInUse: number;
+        dbSizeInUse: number;
 
         /** StatusResponse isLearner. */
-        public isLearner: boolean;
+        isLearner: boolean;
 
         /** StatusResponse storageVersion. */
-        public storageVersion: string;
+        storageVersion: string;
 
         /** StatusResponse dbSizeQuota. */
-        public dbSizeQuota: number;
+        dbSizeQuota: number;
 
         /** StatusResponse downgradeInfo. */
-        public downgradeInfo?: (etcdserverpb.IDowngradeInfo|null);
+        downgradeInfo?: (etcdserverpb.IDowngradeInfo|null);
 
         /**
          * Encodes the specified StatusResponse message. Does not implicitly {@link etcdserverpb.StatusResponse.verify|verify} messages.
@@ -2299,7 +2355,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a StatusResponse message from the specified reader or buffer.
@@ -2309,7 +2365,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusResponse;
     }
 
     /** Properties of a DowngradeInfo. */
@@ -2323,7 +2379,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DowngradeInfo. */
-    class DowngradeInfo implements IDowngradeInfo {
+    class DowngradeInfo {
 
         /**
          * Constructs a new DowngradeInfo.
@@ -2332,10 +2388,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IDowngradeInfo);
 
         /** DowngradeInfo enabled. */
-        public enabled: boolean;
+        enabled: boolean;
 
         /** DowngradeInfo targetVersion. */
-        public targetVersion: string;
+        targetVersion: string;
 
         /**
          * Encodes the specified DowngradeInfo message. Does not implicitly {@link etcdserverpb.DowngradeInfo.verify|verify} messages.
@@ -2343,7 +2399,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDowngradeInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeInfo message from the specified reader or buffer.
@@ -2353,7 +2409,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeInfo;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeInfo;
     }
 
     /** Properties of a DefragmentRequest. */
@@ -2361,7 +2417,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DefragmentRequest. */
-    class DefragmentRequest implements IDefragmentRequest {
+    class DefragmentRequest {
 
         /**
          * Constructs a new DefragmentRequest.
@@ -2375,7 +2431,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDefragmentRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DefragmentRequest message from the specified reader or buffer.
@@ -2385,7 +2441,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentRequest;
     }
 
     /** Properties of a DefragmentResponse. */
@@ -2396,7 +2452,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DefragmentResponse. */
-    class DefragmentResponse implements IDefragmentResponse {
+    class DefragmentResponse {
 
         /**
          * Constructs a new DefragmentResponse.
@@ -2405,7 +2461,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IDefragmentResponse);
 
         /** DefragmentResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified DefragmentResponse message. Does not implicitly {@link etcdserverpb.DefragmentResponse.verify|verify} messages.
@@ -2413,7 +2469,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDefragmentResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DefragmentResponse message from the specified reader or buffer.
@@ -2423,7 +2479,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentResponse;
     }
 
     /** Properties of a HashRequest. */
@@ -2431,7 +2487,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a HashRequest. */
-    class HashRequest implements IHashRequest {
+    class HashRequest {
 
         /**
          * Constructs a new HashRequest.
@@ -2445,7 +2501,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashRequest message from the specified reader or buffer.
@@ -2455,7 +2511,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashRequest;
     }
 
     /** Properties of a HashResponse. */
@@ -2469,7 +2525,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a HashResponse. */
-    class HashResponse implements IHashResponse {
+    class HashResponse {
 
         /**
          * Constructs a new HashResponse.
@@ -2478,10 +2534,10 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IHashResponse);
 
         /** HashResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** HashResponse hash. */
-        public hash: number;
+        hash: number;
 
         /**
          * Encodes the specified HashResponse message. Does not implicitly {@link etcdserverpb.HashResponse.verify|verify} messages.
@@ -2489,7 +2545,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashResponse message from the specified reader or buffer.
@@ -2499,7 +2555,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashResponse;
     }
 
     /** Properties of a HashKVRequest. */
@@ -2510,7 +2566,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a HashKVRequest. */
-    class HashKVRequest implements IHashKVRequest {
+    class HashKVRequest {
 
         /**
          * Constructs a new HashKVRequest.
@@ -2519,7 +2575,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IHashKVRequest);
 
         /** HashKVRequest revision. */
-        public revision: number;
+        revision: number;
 
         /**
          * Encodes the specified HashKVRequest message. Does not implicitly {@link etcdserverpb.HashKVRequest.verify|verify} messages.
@@ -2527,7 +2583,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IHashKVRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashKVRequest message from the specified reader or buffer.
@@ -2537,7 +2593,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVRequest;
     }
 
     /** Properties of a HashKVResponse. */
@@ -2557,7 +2613,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a HashKVResponse. */
-    class HashKVResponse implements IHashKVResponse {
+    class HashKVResponse {
 
         /**
          * Constructs a new HashKVResponse.
@@ -2566,16 +2622,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IHashKVResponse);
 
         /** HashKVResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** HashKVResponse hash. */
-        public hash: number;
+        hash: number;
 
         /** HashKVResponse compactRevision. */
-        public compactRevision: number;
+        compactRevision: number;
 
         /** HashKVResponse hashRevision. */
-        public hashRevision: number;
+        hashRevision: number;
 
         /**
          * Encodes the specified HashKVResponse message. Does not implicitly {@link etcdserverpb.HashKVResponse.verify|verify} messages.
@@ -2583,7 +2639,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IHashKVResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IHashKVResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a HashKVResponse message from the specified reader or buffer.
@@ -2593,7 +2649,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVResponse;
     }
 
     /** Properties of a SnapshotRequest. */
@@ -2601,7 +2657,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a SnapshotRequest. */
-    class SnapshotRequest implements ISnapshotRequest {
+    class SnapshotRequest {
 
         /**
          * Constructs a new SnapshotRequest.
@@ -2615,7 +2671,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -2625,7 +2681,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotRequest;
     }
 
     /** Properties of a SnapshotResponse. */
@@ -2645,7 +2701,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a SnapshotResponse. */
-    class SnapshotResponse implements ISnapshotResponse {
+    class SnapshotResponse {
 
         /**
          * Constructs a new SnapshotResponse.
@@ -2654,16 +2710,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.ISnapshotResponse);
 
         /** SnapshotResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** SnapshotResponse remainingBytes. */
-        public remainingBytes: number;
+        remainingBytes: number;
 
         /** SnapshotResponse blob. */
-        public blob: Uint8Array;
+        blob: Uint8Array;
 
         /** SnapshotResponse version. */
-        public version: string;
+        version: string;
 
         /**
          * Encodes the specified SnapshotResponse message. Does not implicitly {@link etcdserverpb.SnapshotResponse.verify|verify} messages.
@@ -2671,7 +2727,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.ISnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SnapshotResponse message from the specified reader or buffer.
@@ -2681,7 +2737,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotResponse;
     }
 
     /** Properties of a MoveLeaderRequest. */
@@ -2692,7 +2748,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MoveLeaderRequest. */
-    class MoveLeaderRequest implements IMoveLeaderRequest {
+    class MoveLeaderRequest {
 
         /**
          * Constructs a new MoveLeaderRequest.
@@ -2701,7 +2757,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMoveLeaderRequest);
 
         /** MoveLeaderRequest targetID. */
-        public targetID: bigint;
+        targetID: bigint;
 
         /**
          * Encodes the specified MoveLeaderRequest message. Does not implicitly {@link etcdserverpb.MoveLeaderRequest.verify|verify} messages.
@@ -2709,7 +2765,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MoveLeaderRequest message from the specified reader or buffer.
@@ -2719,7 +2775,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderRequest;
     }
 
     /** Properties of a MoveLeaderResponse. */
@@ -2730,7 +2786,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a MoveLeaderResponse. */
-    class MoveLeaderResponse implements IMoveLeaderResponse {
+    class MoveLeaderResponse {
 
         /**
          * Constructs a new MoveLeaderResponse.
@@ -2739,7 +2795,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IMoveLeaderResponse);
 
         /** MoveLeaderResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified MoveLeaderResponse message. Does not implicitly {@link etcdserverpb.MoveLeaderResponse.verify|verify} messages.
@@ -2747,7 +2803,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a MoveLeaderResponse message from the specified reader or buffer.
@@ -2757,7 +2813,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderResponse;
     }
 
     /** Properties of a DowngradeRequest. */
@@ -2765,7 +2821,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DowngradeRequest. */
-    class DowngradeRequest implements IDowngradeRequest {
+    class DowngradeRequest {
 
         /**
          * Constructs a new DowngradeRequest.
@@ -2779,7 +2835,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDowngradeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeRequest message from the specified reader or buffer.
@@ -2789,7 +2845,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeRequest;
     }
 
     /** Properties of a DowngradeResponse. */
@@ -2797,7 +2853,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a DowngradeResponse. */
-    class DowngradeResponse implements IDowngradeResponse {
+    class DowngradeResponse {
 
         /**
          * Constructs a new DowngradeResponse.
@@ -2811,7 +2867,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IDowngradeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DowngradeResponse message from the specified reader or buffer.
@@ -2821,7 +2877,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeResponse;
     }
 
     /** Properties of a WatchRequest. */
@@ -2835,10 +2891,13 @@ export namespace etcdserverpb {
 
         /** WatchRequest progressRequest */
         progressRequest?: (etcdserverpb.IWatchProgressRequest|null);
+
+        /** WatchRequest requestUnion */
+        requestUnion?: ("createRequest"|"cancelRequest"|"progressRequest");
     }
 
     /** Represents a WatchRequest. */
-    class WatchRequest implements IWatchRequest {
+    class WatchRequest {
 
         /**
          * Constructs a new WatchRequest.
@@ -2847,16 +2906,16 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IWatchRequest);
 
         /** WatchRequest createRequest. */
-        public createRequest?: (etcdserverpb.IWatchCreateRequest|null);
+        createRequest?: (etcdserverpb.IWatchCreateRequest|null);
 
         /** WatchRequest cancelRequest. */
-        public cancelRequest?: (etcdserverpb.IWatchCancelRequest|null);
+        cancelRequest?: (etcdserverpb.IWatchCancelRequest|null);
 
         /** WatchRequest progressRequest. */
-        public progressRequest?: (etcdserverpb.IWatchProgressRequest|null);
+        progressRequest?: (etcdserverpb.IWatchProgressRequest|null);
 
         /** WatchRequest requestUnion. */
-        public requestUnion?: ("createRequest"|"cancelRequest"|"progressRequest");
+        requestUnion?: ("createRequest"|"cancelRequest"|"progressRequest");
 
         /**
          * Encodes the specified WatchRequest message. Does not implicitly {@link etcdserverpb.WatchRequest.verify|verify} messages.
@@ -2864,7 +2923,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2874,7 +2933,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchRequest;
     }
 
     /** Properties of a WatchCreateRequest. */
@@ -2906,7 +2965,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a WatchCreateRequest. */
-    class WatchCreateRequest implements IWatchCreateRequest {
+    class WatchCreateRequest {
 
         /**
          * Constructs a new WatchCreateRequest.
@@ -2915,28 +2974,28 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IWatchCreateRequest);
 
         /** WatchCreateRequest key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** WatchCreateRequest rangeEnd. */
-        public rangeEnd: Uint8Array;
+        rangeEnd: Uint8Array;
 
         /** WatchCreateRequest startRevision. */
-        public startRevision: number;
+        startRevision: number;
 
         /** WatchCreateRequest progressNotify. */
-        public progressNotify: boolean;
+        progressNotify: boolean;
 
         /** WatchCreateRequest filters. */
-        public filters: etcdserverpb.WatchCreateRequest.FilterType[];
+        filters: etcdserverpb.WatchCreateRequest.FilterType[];
 
         /** WatchCreateRequest prevKv. */
-        public prevKv: boolean;
+        prevKv: boolean;
 
         /** WatchCreateRequest watchId. */
-        public watchId: bigint;
+        watchId: bigint;
 
         /** WatchCreateRequest fragment. */
-        public fragment: boolean;
+        fragment: boolean;
 
         /**
          * Encodes the specified WatchCreateRequest message. Does not implicitly {@link etcdserverpb.WatchCreateRequest.verify|verify} messages.
@@ -2944,7 +3003,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IWatchCreateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchCreateRequest message from the specified reader or buffer.
@@ -2954,14 +3013,18 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCreateRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCreateRequest;
     }
 
     namespace WatchCreateRequest {
 
         /** FilterType enum. */
         enum FilterType {
+
+            /** NOPUT value */
             NOPUT = 0,
+
+            /** NODELETE value */
             NODELETE = 1
         }
     }
@@ -2974,7 +3037,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a WatchCancelRequest. */
-    class WatchCancelRequest implements IWatchCancelRequest {
+    class WatchCancelRequest {
 
         /**
          * Constructs a new WatchCancelRequest.
@@ -2983,7 +3046,7 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IWatchCancelRequest);
 
         /** WatchCancelRequest watchId. */
-        public watchId: bigint;
+        watchId: bigint;
 
         /**
          * Encodes the specified WatchCancelRequest message. Does not implicitly {@link etcdserverpb.WatchCancelRequest.verify|verify} messages.
@@ -2991,7 +3054,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IWatchCancelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchCancelRequest message from the specified reader or buffer.
@@ -3001,7 +3064,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCancelRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCancelRequest;
     }
 
     /** Properties of a WatchProgressRequest. */
@@ -3009,7 +3072,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a WatchProgressRequest. */
-    class WatchProgressRequest implements IWatchProgressRequest {
+    class WatchProgressRequest {
 
         /**
          * Constructs a new WatchProgressRequest.
@@ -3023,7 +3086,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IWatchProgressRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchProgressRequest message from the specified reader or buffer.
@@ -3033,7 +3096,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchProgressRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchProgressRequest;
     }
 
     /** Properties of a WatchResponse. */
@@ -3065,7 +3128,7 @@ export namespace etcdserverpb {
     }
 
     /** Represents a WatchResponse. */
-    class WatchResponse implements IWatchResponse {
+    class WatchResponse {
 
         /**
          * Constructs a new WatchResponse.
@@ -3074,28 +3137,28 @@ export namespace etcdserverpb {
         constructor(properties?: etcdserverpb.IWatchResponse);
 
         /** WatchResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** WatchResponse watchId. */
-        public watchId: bigint;
+        watchId: bigint;
 
         /** WatchResponse created. */
-        public created: boolean;
+        created: boolean;
 
         /** WatchResponse canceled. */
-        public canceled: boolean;
+        canceled: boolean;
 
         /** WatchResponse compactRevision. */
-        public compactRevision: number;
+        compactRevision: number;
 
         /** WatchResponse cancelReason. */
-        public cancelReason: string;
+        cancelReason: string;
 
         /** WatchResponse fragment. */
-        public fragment: boolean;
+        fragment: boolean;
 
         /** WatchResponse events. */
-        public events: mvccpb.IEvent[];
+        events: mvccpb.IEvent[];
 
         /**
          * Encodes the specified WatchResponse message. Does not implicitly {@link etcdserverpb.WatchResponse.verify|verify} messages.
@@ -3103,7 +3166,7 @@ export namespace etcdserverpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: etcdserverpb.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etcdserverpb.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a WatchResponse message from the specified reader or buffer.
@@ -3113,7 +3176,7 @@ export namespace etcdserverpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchResponse;
     }
 }
 
@@ -3143,7 +3206,7 @@ export namespace mvccpb {
     }
 
     /** Represents a KeyValue. */
-    class KeyValue implements IKeyValue {
+    class KeyValue {
 
         /**
          * Constructs a new KeyValue.
@@ -3152,22 +3215,22 @@ export namespace mvccpb {
         constructor(properties?: mvccpb.IKeyValue);
 
         /** KeyValue key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** KeyValue createRevision. */
-        public createRevision: number;
+        createRevision: number;
 
         /** KeyValue modRevision. */
-        public modRevision: number;
+        modRevision: number;
 
         /** KeyValue version. */
-        public version: number;
+        version: number;
 
         /** KeyValue value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /** KeyValue lease. */
-        public lease: bigint;
+        lease: bigint;
 
         /**
          * Encodes the specified KeyValue message. Does not implicitly {@link mvccpb.KeyValue.verify|verify} messages.
@@ -3175,7 +3238,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IKeyValue, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: mvccpb.IKeyValue, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a KeyValue message from the specified reader or buffer.
@@ -3185,7 +3248,7 @@ export namespace mvccpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.KeyValue;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.KeyValue;
     }
 
     /** Properties of an Event. */
@@ -3202,7 +3265,7 @@ export namespace mvccpb {
     }
 
     /** Represents an Event. */
-    class Event implements IEvent {
+    class Event {
 
         /**
          * Constructs a new Event.
@@ -3211,13 +3274,13 @@ export namespace mvccpb {
         constructor(properties?: mvccpb.IEvent);
 
         /** Event type. */
-        public type: mvccpb.Event.EventType;
+        type: mvccpb.Event.EventType;
 
         /** Event kv. */
-        public kv?: (mvccpb.IKeyValue|null);
+        kv?: (mvccpb.IKeyValue|null);
 
         /** Event prevKv. */
-        public prevKv?: (mvccpb.IKeyValue|null);
+        prevKv?: (mvccpb.IKeyValue|null);
 
         /**
          * Encodes the specified Event message. Does not implicitly {@link mvccpb.Event.verify|verify} messages.
@@ -3225,7 +3288,7 @@ export namespace mvccpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: mvccpb.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: mvccpb.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Event message from the specified reader or buffer.
@@ -3235,14 +3298,18 @@ export namespace mvccpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.Event;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.Event;
     }
 
     namespace Event {
 
         /** EventType enum. */
         enum EventType {
+
+            /** PUT value */
             PUT = 0,
+
+            /** DELETE value */
             DELETE = 1
         }
     }
@@ -3268,7 +3335,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a LeaderKey. */
-    class LeaderKey implements ILeaderKey {
+    class LeaderKey {
 
         /**
          * Constructs a new LeaderKey.
@@ -3277,16 +3344,16 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.ILeaderKey);
 
         /** LeaderKey name. */
-        public name: Uint8Array;
+        name: Uint8Array;
 
         /** LeaderKey key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /** LeaderKey rev. */
-        public rev: number;
+        rev: number;
 
         /** LeaderKey lease. */
-        public lease: bigint;
+        lease: bigint;
 
         /**
          * Encodes the specified LeaderKey message. Does not implicitly {@link v3electionpb.LeaderKey.verify|verify} messages.
@@ -3294,7 +3361,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderKey, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.ILeaderKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderKey message from the specified reader or buffer.
@@ -3304,7 +3371,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderKey;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderKey;
     }
 
     /** Properties of a CampaignRequest. */
@@ -3321,7 +3388,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a CampaignRequest. */
-    class CampaignRequest implements ICampaignRequest {
+    class CampaignRequest {
 
         /**
          * Constructs a new CampaignRequest.
@@ -3330,13 +3397,13 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.ICampaignRequest);
 
         /** CampaignRequest name. */
-        public name: Uint8Array;
+        name: Uint8Array;
 
         /** CampaignRequest lease. */
-        public lease: bigint;
+        lease: bigint;
 
         /** CampaignRequest value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /**
          * Encodes the specified CampaignRequest message. Does not implicitly {@link v3electionpb.CampaignRequest.verify|verify} messages.
@@ -3344,7 +3411,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.ICampaignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CampaignRequest message from the specified reader or buffer.
@@ -3354,7 +3421,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignRequest;
     }
 
     /** Properties of a CampaignResponse. */
@@ -3368,7 +3435,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a CampaignResponse. */
-    class CampaignResponse implements ICampaignResponse {
+    class CampaignResponse {
 
         /**
          * Constructs a new CampaignResponse.
@@ -3377,10 +3444,10 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.ICampaignResponse);
 
         /** CampaignResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** CampaignResponse leader. */
-        public leader?: (v3electionpb.ILeaderKey|null);
+        leader?: (v3electionpb.ILeaderKey|null);
 
         /**
          * Encodes the specified CampaignResponse message. Does not implicitly {@link v3electionpb.CampaignResponse.verify|verify} messages.
@@ -3388,7 +3455,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ICampaignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.ICampaignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a CampaignResponse message from the specified reader or buffer.
@@ -3398,7 +3465,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignResponse;
     }
 
     /** Properties of a ProclaimRequest. */
@@ -3412,7 +3479,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a ProclaimRequest. */
-    class ProclaimRequest implements IProclaimRequest {
+    class ProclaimRequest {
 
         /**
          * Constructs a new ProclaimRequest.
@@ -3421,10 +3488,10 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.IProclaimRequest);
 
         /** ProclaimRequest leader. */
-        public leader?: (v3electionpb.ILeaderKey|null);
+        leader?: (v3electionpb.ILeaderKey|null);
 
         /** ProclaimRequest value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /**
          * Encodes the specified ProclaimRequest message. Does not implicitly {@link v3electionpb.ProclaimRequest.verify|verify} messages.
@@ -3432,7 +3499,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.IProclaimRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ProclaimRequest message from the specified reader or buffer.
@@ -3442,7 +3509,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimRequest;
     }
 
     /** Properties of a ProclaimResponse. */
@@ -3453,7 +3520,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a ProclaimResponse. */
-    class ProclaimResponse implements IProclaimResponse {
+    class ProclaimResponse {
 
         /**
          * Constructs a new ProclaimResponse.
@@ -3462,7 +3529,7 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.IProclaimResponse);
 
         /** ProclaimResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified ProclaimResponse message. Does not implicitly {@link v3electionpb.ProclaimResponse.verify|verify} messages.
@@ -3470,7 +3537,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IProclaimResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.IProclaimResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ProclaimResponse message from the specified reader or buffer.
@@ -3480,7 +3547,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimResponse;
     }
 
     /** Properties of a LeaderRequest. */
@@ -3491,7 +3558,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a LeaderRequest. */
-    class LeaderRequest implements ILeaderRequest {
+    class LeaderRequest {
 
         /**
          * Constructs a new LeaderRequest.
@@ -3500,7 +3567,7 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.ILeaderRequest);
 
         /** LeaderRequest name. */
-        public name: Uint8Array;
+        name: Uint8Array;
 
         /**
          * Encodes the specified LeaderRequest message. Does not implicitly {@link v3electionpb.LeaderRequest.verify|verify} messages.
@@ -3508,7 +3575,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.ILeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderRequest message from the specified reader or buffer.
@@ -3518,7 +3585,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderRequest;
     }
 
     /** Properties of a LeaderResponse. */
@@ -3532,7 +3599,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a LeaderResponse. */
-    class LeaderResponse implements ILeaderResponse {
+    class LeaderResponse {
 
         /**
          * Constructs a new LeaderResponse.
@@ -3541,10 +3608,10 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.ILeaderResponse);
 
         /** LeaderResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LeaderResponse kv. */
-        public kv?: (mvccpb.IKeyValue|null);
+        kv?: (mvccpb.IKeyValue|null);
 
         /**
          * Encodes the specified LeaderResponse message. Does not implicitly {@link v3electionpb.LeaderResponse.verify|verify} messages.
@@ -3552,7 +3619,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.ILeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.ILeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LeaderResponse message from the specified reader or buffer.
@@ -3562,7 +3629,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderResponse;
     }
 
     /** Properties of a ResignRequest. */
@@ -3573,7 +3640,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a ResignRequest. */
-    class ResignRequest implements IResignRequest {
+    class ResignRequest {
 
         /**
          * Constructs a new ResignRequest.
@@ -3582,7 +3649,7 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.IResignRequest);
 
         /** ResignRequest leader. */
-        public leader?: (v3electionpb.ILeaderKey|null);
+        leader?: (v3electionpb.ILeaderKey|null);
 
         /**
          * Encodes the specified ResignRequest message. Does not implicitly {@link v3electionpb.ResignRequest.verify|verify} messages.
@@ -3590,7 +3657,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.IResignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResignRequest message from the specified reader or buffer.
@@ -3600,7 +3667,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignRequest;
     }
 
     /** Properties of a ResignResponse. */
@@ -3611,7 +3678,7 @@ export namespace v3electionpb {
     }
 
     /** Represents a ResignResponse. */
-    class ResignResponse implements IResignResponse {
+    class ResignResponse {
 
         /**
          * Constructs a new ResignResponse.
@@ -3620,7 +3687,7 @@ export namespace v3electionpb {
         constructor(properties?: v3electionpb.IResignResponse);
 
         /** ResignResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified ResignResponse message. Does not implicitly {@link v3electionpb.ResignResponse.verify|verify} messages.
@@ -3628,7 +3695,7 @@ export namespace v3electionpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3electionpb.IResignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3electionpb.IResignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ResignResponse message from the specified reader or buffer.
@@ -3638,7 +3705,7 @@ export namespace v3electionpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignResponse;
     }
 }
 
@@ -3656,7 +3723,7 @@ export namespace v3lockpb {
     }
 
     /** Represents a LockRequest. */
-    class LockRequest implements ILockRequest {
+    class LockRequest {
 
         /**
          * Constructs a new LockRequest.
@@ -3665,10 +3732,10 @@ export namespace v3lockpb {
         constructor(properties?: v3lockpb.ILockRequest);
 
         /** LockRequest name. */
-        public name: Uint8Array;
+        name: Uint8Array;
 
         /** LockRequest lease. */
-        public lease: bigint;
+        lease: bigint;
 
         /**
          * Encodes the specified LockRequest message. Does not implicitly {@link v3lockpb.LockRequest.verify|verify} messages.
@@ -3676,7 +3743,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3lockpb.ILockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LockRequest message from the specified reader or buffer.
@@ -3686,7 +3753,7 @@ export namespace v3lockpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockRequest;
     }
 
     /** Properties of a LockResponse. */
@@ -3700,7 +3767,7 @@ export namespace v3lockpb {
     }
 
     /** Represents a LockResponse. */
-    class LockResponse implements ILockResponse {
+    class LockResponse {
 
         /**
          * Constructs a new LockResponse.
@@ -3709,10 +3776,10 @@ export namespace v3lockpb {
         constructor(properties?: v3lockpb.ILockResponse);
 
         /** LockResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /** LockResponse key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /**
          * Encodes the specified LockResponse message. Does not implicitly {@link v3lockpb.LockResponse.verify|verify} messages.
@@ -3720,7 +3787,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.ILockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3lockpb.ILockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a LockResponse message from the specified reader or buffer.
@@ -3730,7 +3797,7 @@ export namespace v3lockpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockResponse;
     }
 
     /** Properties of an UnlockRequest. */
@@ -3741,7 +3808,7 @@ export namespace v3lockpb {
     }
 
     /** Represents an UnlockRequest. */
-    class UnlockRequest implements IUnlockRequest {
+    class UnlockRequest {
 
         /**
          * Constructs a new UnlockRequest.
@@ -3750,7 +3817,7 @@ export namespace v3lockpb {
         constructor(properties?: v3lockpb.IUnlockRequest);
 
         /** UnlockRequest key. */
-        public key: Uint8Array;
+        key: Uint8Array;
 
         /**
          * Encodes the specified UnlockRequest message. Does not implicitly {@link v3lockpb.UnlockRequest.verify|verify} messages.
@@ -3758,7 +3825,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3lockpb.IUnlockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an UnlockRequest message from the specified reader or buffer.
@@ -3768,7 +3835,7 @@ export namespace v3lockpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockRequest;
     }
 
     /** Properties of an UnlockResponse. */
@@ -3779,7 +3846,7 @@ export namespace v3lockpb {
     }
 
     /** Represents an UnlockResponse. */
-    class UnlockResponse implements IUnlockResponse {
+    class UnlockResponse {
 
         /**
          * Constructs a new UnlockResponse.
@@ -3788,7 +3855,7 @@ export namespace v3lockpb {
         constructor(properties?: v3lockpb.IUnlockResponse);
 
         /** UnlockResponse header. */
-        public header?: (etcdserverpb.IResponseHeader|null);
+        header?: (etcdserverpb.IResponseHeader|null);
 
         /**
          * Encodes the specified UnlockResponse message. Does not implicitly {@link v3lockpb.UnlockResponse.verify|verify} messages.
@@ -3796,7 +3863,7 @@ export namespace v3lockpb {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: v3lockpb.IUnlockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: v3lockpb.IUnlockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an UnlockResponse message from the specified reader or buffer.
@@ -3806,6 +3873,6 @@ export namespace v3lockpb {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockResponse;
     }
 }

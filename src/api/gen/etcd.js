@@ -1,10 +1,11 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
 import { toLong, readInt64, readUint64 } from '../int64.ts';
-/*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
+/*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-mixed-operators, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars, default-case, jsdoc/require-param*/
 import $protobuf from "protobufjs/minimal.js";
 
 // Common aliases
 const $Reader = $protobuf.Reader, $Writer = $protobuf.Writer, $util = $protobuf.util;
+const $Object = $util.global.Object, $undefined = $util.global.undefined, $Error = $util.global.Error, $RangeError = $util.global.RangeError;
 
 // Exported root namespace
 const $root = $protobuf.roots["default"] || ($protobuf.roots["default"] = {});
@@ -32,16 +33,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AuthRequest.
          * @memberof etcdserverpb
          * @classdesc Represents an AuthRequest.
-         * @implements IAuthRequest
          * @constructor
          * @param {etcdserverpb.IAuthRequest=} [properties] Properties to set
          */
-        function AuthRequest(properties) {
+        const AuthRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AuthRequest name.
@@ -68,16 +68,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AuthRequest.encode = function encode(message, writer, q) {
+        AuthRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
-            if (message.password != null && Object.hasOwnProperty.call(message, "password"))
+            if (message.password != null && $Object.hasOwnProperty.call(message, "password"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
             return writer;
         };
@@ -93,47 +93,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AuthRequest.decode = function decode(reader, length, error, long) {
+        AuthRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AuthRequest();
+            message = _target || new $root.etcdserverpb.AuthRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.string();
-                        break;
-                    }
-                case 2: {
-                        message.password = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.stringVerify();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.password = reader.stringVerify();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -154,16 +161,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AuthResponse.
          * @memberof etcdserverpb
          * @classdesc Represents an AuthResponse.
-         * @implements IAuthResponse
          * @constructor
          * @param {etcdserverpb.IAuthResponse=} [properties] Properties to set
          */
-        function AuthResponse(properties) {
+        const AuthResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AuthResponse header.
@@ -190,16 +196,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AuthResponse.encode = function encode(message, writer, q) {
+        AuthResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.token);
             return writer;
         };
@@ -215,47 +221,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AuthResponse.decode = function decode(reader, length, error, long) {
+        AuthResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AuthResponse();
+            message = _target || new $root.etcdserverpb.AuthResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.token = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.token = reader.stringVerify();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -277,16 +290,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AuthStatusResponse.
          * @memberof etcdserverpb
          * @classdesc Represents an AuthStatusResponse.
-         * @implements IAuthStatusResponse
          * @constructor
          * @param {etcdserverpb.IAuthStatusResponse=} [properties] Properties to set
          */
-        function AuthStatusResponse(properties) {
+        const AuthStatusResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AuthStatusResponse header.
@@ -321,18 +333,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AuthStatusResponse.encode = function encode(message, writer, q) {
+        AuthStatusResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.enabled != null && Object.hasOwnProperty.call(message, "enabled"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.enabled != null && $Object.hasOwnProperty.call(message, "enabled"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.enabled);
-            if (message.authRevision != null && Object.hasOwnProperty.call(message, "authRevision"))
+            if (message.authRevision != null && $Object.hasOwnProperty.call(message, "authRevision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.authRevision);
             return writer;
         };
@@ -348,51 +360,60 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AuthStatusResponse.decode = function decode(reader, length, error, long) {
+        AuthStatusResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AuthStatusResponse();
+            message = _target || new $root.etcdserverpb.AuthStatusResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.enabled = reader.bool();
-                        break;
-                    }
-                case 3: {
-                        message.authRevision = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.enabled = reader.bool();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.authRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -415,16 +436,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new ResponseHeader.
          * @memberof etcdserverpb
          * @classdesc Represents a ResponseHeader.
-         * @implements IResponseHeader
          * @constructor
          * @param {etcdserverpb.IResponseHeader=} [properties] Properties to set
          */
-        function ResponseHeader(properties) {
+        const ResponseHeader = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ResponseHeader clusterId.
@@ -467,20 +487,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ResponseHeader.encode = function encode(message, writer, q) {
+        ResponseHeader.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.clusterId));
-            if (message.memberId != null && Object.hasOwnProperty.call(message, "memberId"))
+            if (message.memberId != null && $Object.hasOwnProperty.call(message, "memberId"))
                 writer.uint32(/* id 2, wireType 0 =*/16).uint64(toLong(message.memberId));
-            if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.revision);
-            if (message.raftTerm != null && Object.hasOwnProperty.call(message, "raftTerm"))
+            if (message.raftTerm != null && $Object.hasOwnProperty.call(message, "raftTerm"))
                 writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.raftTerm);
             return writer;
         };
@@ -496,55 +516,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ResponseHeader.decode = function decode(reader, length, error, long) {
+        ResponseHeader.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.ResponseHeader();
+            message = _target || new $root.etcdserverpb.ResponseHeader();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.clusterId = readUint64(reader);
-                        break;
-                    }
-                case 2: {
-                        message.memberId = readUint64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.revision = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.raftTerm = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.clusterId = readUint64(reader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.memberId = readUint64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.revision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.raftTerm = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -576,16 +607,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new RangeRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a RangeRequest.
-         * @implements IRangeRequest
          * @constructor
          * @param {etcdserverpb.IRangeRequest=} [properties] Properties to set
          */
-        function RangeRequest(properties) {
+        const RangeRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * RangeRequest key.
@@ -700,38 +730,38 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        RangeRequest.encode = function encode(message, writer, q) {
+        RangeRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-            if (message.rangeEnd != null && Object.hasOwnProperty.call(message, "rangeEnd"))
+            if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.rangeEnd);
-            if (message.limit != null && Object.hasOwnProperty.call(message, "limit"))
+            if (message.limit != null && $Object.hasOwnProperty.call(message, "limit"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.limit);
-            if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.revision);
-            if (message.sortOrder != null && Object.hasOwnProperty.call(message, "sortOrder"))
+            if (message.sortOrder != null && $Object.hasOwnProperty.call(message, "sortOrder"))
                 writer.uint32(/* id 5, wireType 0 =*/40).int32(message.sortOrder);
-            if (message.sortTarget != null && Object.hasOwnProperty.call(message, "sortTarget"))
+            if (message.sortTarget != null && $Object.hasOwnProperty.call(message, "sortTarget"))
                 writer.uint32(/* id 6, wireType 0 =*/48).int32(message.sortTarget);
-            if (message.serializable != null && Object.hasOwnProperty.call(message, "serializable"))
+            if (message.serializable != null && $Object.hasOwnProperty.call(message, "serializable"))
                 writer.uint32(/* id 7, wireType 0 =*/56).bool(message.serializable);
-            if (message.keysOnly != null && Object.hasOwnProperty.call(message, "keysOnly"))
+            if (message.keysOnly != null && $Object.hasOwnProperty.call(message, "keysOnly"))
                 writer.uint32(/* id 8, wireType 0 =*/64).bool(message.keysOnly);
-            if (message.countOnly != null && Object.hasOwnProperty.call(message, "countOnly"))
+            if (message.countOnly != null && $Object.hasOwnProperty.call(message, "countOnly"))
                 writer.uint32(/* id 9, wireType 0 =*/72).bool(message.countOnly);
-            if (message.minModRevision != null && Object.hasOwnProperty.call(message, "minModRevision"))
+            if (message.minModRevision != null && $Object.hasOwnProperty.call(message, "minModRevision"))
                 writer.uint32(/* id 10, wireType 0 =*/80).int64(message.minModRevision);
-            if (message.maxModRevision != null && Object.hasOwnProperty.call(message, "maxModRevision"))
+            if (message.maxModRevision != null && $Object.hasOwnProperty.call(message, "maxModRevision"))
                 writer.uint32(/* id 11, wireType 0 =*/88).int64(message.maxModRevision);
-            if (message.minCreateRevision != null && Object.hasOwnProperty.call(message, "minCreateRevision"))
+            if (message.minCreateRevision != null && $Object.hasOwnProperty.call(message, "minCreateRevision"))
                 writer.uint32(/* id 12, wireType 0 =*/96).int64(message.minCreateRevision);
-            if (message.maxCreateRevision != null && Object.hasOwnProperty.call(message, "maxCreateRevision"))
+            if (message.maxCreateRevision != null && $Object.hasOwnProperty.call(message, "maxCreateRevision"))
                 writer.uint32(/* id 13, wireType 0 =*/104).int64(message.maxCreateRevision);
             return writer;
         };
@@ -747,91 +777,120 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        RangeRequest.decode = function decode(reader, length, error, long) {
+        RangeRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.RangeRequest();
+            message = _target || new $root.etcdserverpb.RangeRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.rangeEnd = reader.bytes();
-                        break;
-                    }
-                case 3: {
-                        message.limit = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.revision = Number(readInt64(reader));
-                        break;
-                    }
-                case 5: {
-                        message.sortOrder = reader.int32();
-                        break;
-                    }
-                case 6: {
-                        message.sortTarget = reader.int32();
-                        break;
-                    }
-                case 7: {
-                        message.serializable = reader.bool();
-                        break;
-                    }
-                case 8: {
-                        message.keysOnly = reader.bool();
-                        break;
-                    }
-                case 9: {
-                        message.countOnly = reader.bool();
-                        break;
-                    }
-                case 10: {
-                        message.minModRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 11: {
-                        message.maxModRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 12: {
-                        message.minCreateRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 13: {
-                        message.maxCreateRevision = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.rangeEnd = reader.bytes();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.limit = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.revision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.sortOrder = reader.int32();
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.sortTarget = reader.int32();
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 0)
+                            break;
+                        message.serializable = reader.bool();
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 0)
+                            break;
+                        message.keysOnly = reader.bool();
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 0)
+                            break;
+                        message.countOnly = reader.bool();
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 0)
+                            break;
+                        message.minModRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 0)
+                            break;
+                        message.maxModRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        message.minCreateRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 0)
+                            break;
+                        message.maxCreateRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -844,7 +903,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} DESCEND=2 DESCEND value
          */
         RangeRequest.SortOrder = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "NONE"] = 0;
             values[valuesById[1] = "ASCEND"] = 1;
             values[valuesById[2] = "DESCEND"] = 2;
@@ -862,7 +921,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} VALUE=4 VALUE value
          */
         RangeRequest.SortTarget = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "KEY"] = 0;
             values[valuesById[1] = "VERSION"] = 1;
             values[valuesById[2] = "CREATE"] = 2;
@@ -890,17 +949,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new RangeResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a RangeResponse.
-         * @implements IRangeResponse
          * @constructor
          * @param {etcdserverpb.IRangeResponse=} [properties] Properties to set
          */
-        function RangeResponse(properties) {
+        const RangeResponse = function (properties) {
             this.kvs = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * RangeResponse header.
@@ -943,21 +1001,21 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        RangeResponse.encode = function encode(message, writer, q) {
+        RangeResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.kvs != null && message.kvs.length)
                 for (let i = 0; i < message.kvs.length; ++i)
-                    $root.mvccpb.KeyValue.encode(message.kvs[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
-            if (message.more != null && Object.hasOwnProperty.call(message, "more"))
+                    $root.mvccpb.KeyValue.encode(message.kvs[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+            if (message.more != null && $Object.hasOwnProperty.call(message, "more"))
                 writer.uint32(/* id 3, wireType 0 =*/24).bool(message.more);
-            if (message.count != null && Object.hasOwnProperty.call(message, "count"))
+            if (message.count != null && $Object.hasOwnProperty.call(message, "count"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.count);
             return writer;
         };
@@ -973,57 +1031,68 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        RangeResponse.decode = function decode(reader, length, error, long) {
+        RangeResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.RangeResponse();
+            message = _target || new $root.etcdserverpb.RangeResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.kvs && message.kvs.length))
-                            message.kvs = [];
-                        message.kvs.push($root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                case 3: {
-                        message.more = reader.bool();
-                        break;
-                    }
-                case 4: {
-                        message.count = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.kvs && message.kvs.length))
+                            message.kvs = [];
+                        message.kvs.push($root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.more = reader.bool();
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.count = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1043,16 +1112,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new RangeStreamResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a RangeStreamResponse.
-         * @implements IRangeStreamResponse
          * @constructor
          * @param {etcdserverpb.IRangeStreamResponse=} [properties] Properties to set
          */
-        function RangeStreamResponse(properties) {
+        const RangeStreamResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * RangeStreamResponse rangeResponse.
@@ -1071,15 +1139,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        RangeStreamResponse.encode = function encode(message, writer, q) {
+        RangeStreamResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.rangeResponse != null && Object.hasOwnProperty.call(message, "rangeResponse"))
-                $root.etcdserverpb.RangeResponse.encode(message.rangeResponse, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.rangeResponse != null && $Object.hasOwnProperty.call(message, "rangeResponse"))
+                $root.etcdserverpb.RangeResponse.encode(message.rangeResponse, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -1094,43 +1162,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        RangeStreamResponse.decode = function decode(reader, length, error, long) {
+        RangeStreamResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.RangeStreamResponse();
+            message = _target || new $root.etcdserverpb.RangeStreamResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.rangeResponse = $root.etcdserverpb.RangeResponse.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.rangeResponse = $root.etcdserverpb.RangeResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.rangeResponse);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1155,16 +1228,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new PutRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a PutRequest.
-         * @implements IPutRequest
          * @constructor
          * @param {etcdserverpb.IPutRequest=} [properties] Properties to set
          */
-        function PutRequest(properties) {
+        const PutRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * PutRequest key.
@@ -1223,24 +1295,24 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        PutRequest.encode = function encode(message, writer, q) {
+        PutRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(toLong(message.lease));
-            if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
+            if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv"))
                 writer.uint32(/* id 4, wireType 0 =*/32).bool(message.prevKv);
-            if (message.ignoreValue != null && Object.hasOwnProperty.call(message, "ignoreValue"))
+            if (message.ignoreValue != null && $Object.hasOwnProperty.call(message, "ignoreValue"))
                 writer.uint32(/* id 5, wireType 0 =*/40).bool(message.ignoreValue);
-            if (message.ignoreLease != null && Object.hasOwnProperty.call(message, "ignoreLease"))
+            if (message.ignoreLease != null && $Object.hasOwnProperty.call(message, "ignoreLease"))
                 writer.uint32(/* id 6, wireType 0 =*/48).bool(message.ignoreLease);
             return writer;
         };
@@ -1256,63 +1328,78 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        PutRequest.decode = function decode(reader, length, error, long) {
+        PutRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.PutRequest();
+            message = _target || new $root.etcdserverpb.PutRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.value = reader.bytes();
-                        break;
-                    }
-                case 3: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                case 4: {
-                        message.prevKv = reader.bool();
-                        break;
-                    }
-                case 5: {
-                        message.ignoreValue = reader.bool();
-                        break;
-                    }
-                case 6: {
-                        message.ignoreLease = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = reader.bytes();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.prevKv = reader.bool();
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.ignoreValue = reader.bool();
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.ignoreLease = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1333,16 +1420,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new PutResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a PutResponse.
-         * @implements IPutResponse
          * @constructor
          * @param {etcdserverpb.IPutResponse=} [properties] Properties to set
          */
-        function PutResponse(properties) {
+        const PutResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * PutResponse header.
@@ -1369,17 +1455,17 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        PutResponse.encode = function encode(message, writer, q) {
+        PutResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
-                $root.mvccpb.KeyValue.encode(message.prevKv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv"))
+                $root.mvccpb.KeyValue.encode(message.prevKv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -1394,47 +1480,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        PutResponse.decode = function decode(reader, length, error, long) {
+        PutResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.PutResponse();
+            message = _target || new $root.etcdserverpb.PutResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.prevKv = $root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.prevKv = $root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1, message.prevKv);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1456,16 +1549,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DeleteRangeRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a DeleteRangeRequest.
-         * @implements IDeleteRangeRequest
          * @constructor
          * @param {etcdserverpb.IDeleteRangeRequest=} [properties] Properties to set
          */
-        function DeleteRangeRequest(properties) {
+        const DeleteRangeRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * DeleteRangeRequest key.
@@ -1500,18 +1592,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DeleteRangeRequest.encode = function encode(message, writer, q) {
+        DeleteRangeRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-            if (message.rangeEnd != null && Object.hasOwnProperty.call(message, "rangeEnd"))
+            if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.rangeEnd);
-            if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
+            if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv"))
                 writer.uint32(/* id 3, wireType 0 =*/24).bool(message.prevKv);
             return writer;
         };
@@ -1527,51 +1619,60 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DeleteRangeRequest.decode = function decode(reader, length, error, long) {
+        DeleteRangeRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DeleteRangeRequest();
+            message = _target || new $root.etcdserverpb.DeleteRangeRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.rangeEnd = reader.bytes();
-                        break;
-                    }
-                case 3: {
-                        message.prevKv = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.rangeEnd = reader.bytes();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.prevKv = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1593,17 +1694,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DeleteRangeResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a DeleteRangeResponse.
-         * @implements IDeleteRangeResponse
          * @constructor
          * @param {etcdserverpb.IDeleteRangeResponse=} [properties] Properties to set
          */
-        function DeleteRangeResponse(properties) {
+        const DeleteRangeResponse = function (properties) {
             this.prevKvs = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * DeleteRangeResponse header.
@@ -1638,20 +1738,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DeleteRangeResponse.encode = function encode(message, writer, q) {
+        DeleteRangeResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.deleted != null && Object.hasOwnProperty.call(message, "deleted"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.deleted != null && $Object.hasOwnProperty.call(message, "deleted"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(message.deleted);
             if (message.prevKvs != null && message.prevKvs.length)
                 for (let i = 0; i < message.prevKvs.length; ++i)
-                    $root.mvccpb.KeyValue.encode(message.prevKvs[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    $root.mvccpb.KeyValue.encode(message.prevKvs[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -1666,53 +1766,62 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DeleteRangeResponse.decode = function decode(reader, length, error, long) {
+        DeleteRangeResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DeleteRangeResponse();
+            message = _target || new $root.etcdserverpb.DeleteRangeResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.deleted = Number(readInt64(reader));
-                        break;
-                    }
-                case 3: {
-                        if (!(message.prevKvs && message.prevKvs.length))
-                            message.prevKvs = [];
-                        message.prevKvs.push($root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.deleted = Number(readInt64(reader));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.prevKvs && message.prevKvs.length))
+                            message.prevKvs = [];
+                        message.prevKvs.push($root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1729,22 +1838,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {etcdserverpb.IPutRequest|null} [requestPut] RequestOp requestPut
          * @property {etcdserverpb.IDeleteRangeRequest|null} [requestDeleteRange] RequestOp requestDeleteRange
          * @property {etcdserverpb.ITxnRequest|null} [requestTxn] RequestOp requestTxn
+         * @property {"requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn"} [request] RequestOp request
          */
 
         /**
          * Constructs a new RequestOp.
          * @memberof etcdserverpb
          * @classdesc Represents a RequestOp.
-         * @implements IRequestOp
          * @constructor
          * @param {etcdserverpb.IRequestOp=} [properties] Properties to set
          */
-        function RequestOp(properties) {
+        const RequestOp = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * RequestOp requestRange.
@@ -1787,7 +1896,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @memberof etcdserverpb.RequestOp
          * @instance
          */
-        Object.defineProperty(RequestOp.prototype, "request", {
+        $Object.defineProperty(RequestOp.prototype, "request", {
             get: $util.oneOfGetter($oneOfFields = ["requestRange", "requestPut", "requestDeleteRange", "requestTxn"]),
             set: $util.oneOfSetter($oneOfFields)
         });
@@ -1801,21 +1910,21 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        RequestOp.encode = function encode(message, writer, q) {
+        RequestOp.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.requestRange != null && Object.hasOwnProperty.call(message, "requestRange"))
-                $root.etcdserverpb.RangeRequest.encode(message.requestRange, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.requestPut != null && Object.hasOwnProperty.call(message, "requestPut"))
-                $root.etcdserverpb.PutRequest.encode(message.requestPut, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
-            if (message.requestDeleteRange != null && Object.hasOwnProperty.call(message, "requestDeleteRange"))
-                $root.etcdserverpb.DeleteRangeRequest.encode(message.requestDeleteRange, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
-            if (message.requestTxn != null && Object.hasOwnProperty.call(message, "requestTxn"))
-                $root.etcdserverpb.TxnRequest.encode(message.requestTxn, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.requestRange != null && $Object.hasOwnProperty.call(message, "requestRange"))
+                $root.etcdserverpb.RangeRequest.encode(message.requestRange, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.requestPut != null && $Object.hasOwnProperty.call(message, "requestPut"))
+                $root.etcdserverpb.PutRequest.encode(message.requestPut, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+            if (message.requestDeleteRange != null && $Object.hasOwnProperty.call(message, "requestDeleteRange"))
+                $root.etcdserverpb.DeleteRangeRequest.encode(message.requestDeleteRange, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+            if (message.requestTxn != null && $Object.hasOwnProperty.call(message, "requestTxn"))
+                $root.etcdserverpb.TxnRequest.encode(message.requestTxn, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -1830,55 +1939,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        RequestOp.decode = function decode(reader, length, error, long) {
+        RequestOp.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.RequestOp();
+            message = _target || new $root.etcdserverpb.RequestOp();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.requestRange = $root.etcdserverpb.RangeRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.requestPut = $root.etcdserverpb.PutRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 3: {
-                        message.requestDeleteRange = $root.etcdserverpb.DeleteRangeRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 4: {
-                        message.requestTxn = $root.etcdserverpb.TxnRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestRange = $root.etcdserverpb.RangeRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.requestRange);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestPut = $root.etcdserverpb.PutRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.requestPut);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestDeleteRange = $root.etcdserverpb.DeleteRangeRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.requestDeleteRange);
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestTxn = $root.etcdserverpb.TxnRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.requestTxn);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -1895,22 +2015,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {etcdserverpb.IPutResponse|null} [responsePut] ResponseOp responsePut
          * @property {etcdserverpb.IDeleteRangeResponse|null} [responseDeleteRange] ResponseOp responseDeleteRange
          * @property {etcdserverpb.ITxnResponse|null} [responseTxn] ResponseOp responseTxn
+         * @property {"responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn"} [response] ResponseOp response
          */
 
         /**
          * Constructs a new ResponseOp.
          * @memberof etcdserverpb
          * @classdesc Represents a ResponseOp.
-         * @implements IResponseOp
          * @constructor
          * @param {etcdserverpb.IResponseOp=} [properties] Properties to set
          */
-        function ResponseOp(properties) {
+        const ResponseOp = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ResponseOp responseRange.
@@ -1953,7 +2073,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @memberof etcdserverpb.ResponseOp
          * @instance
          */
-        Object.defineProperty(ResponseOp.prototype, "response", {
+        $Object.defineProperty(ResponseOp.prototype, "response", {
             get: $util.oneOfGetter($oneOfFields = ["responseRange", "responsePut", "responseDeleteRange", "responseTxn"]),
             set: $util.oneOfSetter($oneOfFields)
         });
@@ -1967,21 +2087,21 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ResponseOp.encode = function encode(message, writer, q) {
+        ResponseOp.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.responseRange != null && Object.hasOwnProperty.call(message, "responseRange"))
-                $root.etcdserverpb.RangeResponse.encode(message.responseRange, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.responsePut != null && Object.hasOwnProperty.call(message, "responsePut"))
-                $root.etcdserverpb.PutResponse.encode(message.responsePut, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
-            if (message.responseDeleteRange != null && Object.hasOwnProperty.call(message, "responseDeleteRange"))
-                $root.etcdserverpb.DeleteRangeResponse.encode(message.responseDeleteRange, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
-            if (message.responseTxn != null && Object.hasOwnProperty.call(message, "responseTxn"))
-                $root.etcdserverpb.TxnResponse.encode(message.responseTxn, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.responseRange != null && $Object.hasOwnProperty.call(message, "responseRange"))
+                $root.etcdserverpb.RangeResponse.encode(message.responseRange, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.responsePut != null && $Object.hasOwnProperty.call(message, "responsePut"))
+                $root.etcdserverpb.PutResponse.encode(message.responsePut, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+            if (message.responseDeleteRange != null && $Object.hasOwnProperty.call(message, "responseDeleteRange"))
+                $root.etcdserverpb.DeleteRangeResponse.encode(message.responseDeleteRange, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+            if (message.responseTxn != null && $Object.hasOwnProperty.call(message, "responseTxn"))
+                $root.etcdserverpb.TxnResponse.encode(message.responseTxn, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -1996,55 +2116,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ResponseOp.decode = function decode(reader, length, error, long) {
+        ResponseOp.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.ResponseOp();
+            message = _target || new $root.etcdserverpb.ResponseOp();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.responseRange = $root.etcdserverpb.RangeResponse.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.responsePut = $root.etcdserverpb.PutResponse.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 3: {
-                        message.responseDeleteRange = $root.etcdserverpb.DeleteRangeResponse.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 4: {
-                        message.responseTxn = $root.etcdserverpb.TxnResponse.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.responseRange = $root.etcdserverpb.RangeResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.responseRange);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.responsePut = $root.etcdserverpb.PutResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.responsePut);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.responseDeleteRange = $root.etcdserverpb.DeleteRangeResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.responseDeleteRange);
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.responseTxn = $root.etcdserverpb.TxnResponse.decode(reader, reader.size(), $undefined, _depth + 1, message.responseTxn);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2066,22 +2197,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {Uint8Array|null} [value] Compare value
          * @property {bigint|null} [lease] Compare lease
          * @property {Uint8Array|null} [rangeEnd] Compare rangeEnd
+         * @property {"version"|"createRevision"|"modRevision"|"value"|"lease"} [targetUnion] Compare targetUnion
          */
 
         /**
          * Constructs a new Compare.
          * @memberof etcdserverpb
          * @classdesc Represents a Compare.
-         * @implements ICompare
          * @constructor
          * @param {etcdserverpb.ICompare=} [properties] Properties to set
          */
-        function Compare(properties) {
+        const Compare = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Compare result.
@@ -2164,7 +2295,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @memberof etcdserverpb.Compare
          * @instance
          */
-        Object.defineProperty(Compare.prototype, "targetUnion", {
+        $Object.defineProperty(Compare.prototype, "targetUnion", {
             get: $util.oneOfGetter($oneOfFields = ["version", "createRevision", "modRevision", "value", "lease"]),
             set: $util.oneOfSetter($oneOfFields)
         });
@@ -2178,30 +2309,30 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        Compare.encode = function encode(message, writer, q) {
+        Compare.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.result != null && Object.hasOwnProperty.call(message, "result"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int32(message.result);
-            if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+            if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int32(message.target);
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.key);
-            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.version);
-            if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
+            if (message.createRevision != null && $Object.hasOwnProperty.call(message, "createRevision"))
                 writer.uint32(/* id 5, wireType 0 =*/40).int64(message.createRevision);
-            if (message.modRevision != null && Object.hasOwnProperty.call(message, "modRevision"))
+            if (message.modRevision != null && $Object.hasOwnProperty.call(message, "modRevision"))
                 writer.uint32(/* id 6, wireType 0 =*/48).int64(message.modRevision);
-            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.value);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 8, wireType 0 =*/64).int64(toLong(message.lease));
-            if (message.rangeEnd != null && Object.hasOwnProperty.call(message, "rangeEnd"))
+            if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd"))
                 writer.uint32(/* id 64, wireType 2 =*/514).bytes(message.rangeEnd);
             return writer;
         };
@@ -2217,75 +2348,96 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        Compare.decode = function decode(reader, length, error, long) {
+        Compare.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.Compare();
+            message = _target || new $root.etcdserverpb.Compare();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.result = reader.int32();
-                        break;
-                    }
-                case 2: {
-                        message.target = reader.int32();
-                        break;
-                    }
-                case 3: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 4: {
-                        message.version = Number(readInt64(reader));
-                        break;
-                    }
-                case 5: {
-                        message.createRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 6: {
-                        message.modRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 7: {
-                        message.value = reader.bytes();
-                        break;
-                    }
-                case 8: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                case 64: {
-                        message.rangeEnd = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.result = reader.int32();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.target = reader.int32();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.version = Number(readInt64(reader));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.createRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.modRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = reader.bytes();
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                case 64: {
+                        if (wireType !== 2)
+                            break;
+                        message.rangeEnd = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2299,7 +2451,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} NOT_EQUAL=3 NOT_EQUAL value
          */
         Compare.CompareResult = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "EQUAL"] = 0;
             values[valuesById[1] = "GREATER"] = 1;
             values[valuesById[2] = "LESS"] = 2;
@@ -2318,7 +2470,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} LEASE=4 LEASE value
          */
         Compare.CompareTarget = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "VERSION"] = 0;
             values[valuesById[1] = "CREATE"] = 1;
             values[valuesById[2] = "MOD"] = 2;
@@ -2345,19 +2497,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new TxnRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a TxnRequest.
-         * @implements ITxnRequest
          * @constructor
          * @param {etcdserverpb.ITxnRequest=} [properties] Properties to set
          */
-        function TxnRequest(properties) {
+        const TxnRequest = function (properties) {
             this.compare = [];
             this.success = [];
             this.failure = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * TxnRequest compare.
@@ -2392,22 +2543,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        TxnRequest.encode = function encode(message, writer, q) {
+        TxnRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             if (message.compare != null && message.compare.length)
                 for (let i = 0; i < message.compare.length; ++i)
-                    $root.etcdserverpb.Compare.encode(message.compare[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Compare.encode(message.compare[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.success != null && message.success.length)
                 for (let i = 0; i < message.success.length; ++i)
-                    $root.etcdserverpb.RequestOp.encode(message.success[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.RequestOp.encode(message.success[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             if (message.failure != null && message.failure.length)
                 for (let i = 0; i < message.failure.length; ++i)
-                    $root.etcdserverpb.RequestOp.encode(message.failure[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.RequestOp.encode(message.failure[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -2422,57 +2573,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        TxnRequest.decode = function decode(reader, length, error, long) {
+        TxnRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.TxnRequest();
+            message = _target || new $root.etcdserverpb.TxnRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        if (!(message.compare && message.compare.length))
-                            message.compare = [];
-                        message.compare.push($root.etcdserverpb.Compare.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                case 2: {
-                        if (!(message.success && message.success.length))
-                            message.success = [];
-                        message.success.push($root.etcdserverpb.RequestOp.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                case 3: {
-                        if (!(message.failure && message.failure.length))
-                            message.failure = [];
-                        message.failure.push($root.etcdserverpb.RequestOp.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.compare && message.compare.length))
+                            message.compare = [];
+                        message.compare.push($root.etcdserverpb.Compare.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.success && message.success.length))
+                            message.success = [];
+                        message.success.push($root.etcdserverpb.RequestOp.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.failure && message.failure.length))
+                            message.failure = [];
+                        message.failure.push($root.etcdserverpb.RequestOp.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2494,17 +2654,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new TxnResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a TxnResponse.
-         * @implements ITxnResponse
          * @constructor
          * @param {etcdserverpb.ITxnResponse=} [properties] Properties to set
          */
-        function TxnResponse(properties) {
+        const TxnResponse = function (properties) {
             this.responses = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * TxnResponse header.
@@ -2539,20 +2698,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        TxnResponse.encode = function encode(message, writer, q) {
+        TxnResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.succeeded != null && Object.hasOwnProperty.call(message, "succeeded"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.succeeded != null && $Object.hasOwnProperty.call(message, "succeeded"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.succeeded);
             if (message.responses != null && message.responses.length)
                 for (let i = 0; i < message.responses.length; ++i)
-                    $root.etcdserverpb.ResponseOp.encode(message.responses[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.ResponseOp.encode(message.responses[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -2567,53 +2726,62 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        TxnResponse.decode = function decode(reader, length, error, long) {
+        TxnResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.TxnResponse();
+            message = _target || new $root.etcdserverpb.TxnResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.succeeded = reader.bool();
-                        break;
-                    }
-                case 3: {
-                        if (!(message.responses && message.responses.length))
-                            message.responses = [];
-                        message.responses.push($root.etcdserverpb.ResponseOp.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.succeeded = reader.bool();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.responses && message.responses.length))
+                            message.responses = [];
+                        message.responses.push($root.etcdserverpb.ResponseOp.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2634,16 +2802,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new CompactionRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a CompactionRequest.
-         * @implements ICompactionRequest
          * @constructor
          * @param {etcdserverpb.ICompactionRequest=} [properties] Properties to set
          */
-        function CompactionRequest(properties) {
+        const CompactionRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * CompactionRequest revision.
@@ -2670,16 +2837,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        CompactionRequest.encode = function encode(message, writer, q) {
+        CompactionRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(message.revision);
-            if (message.physical != null && Object.hasOwnProperty.call(message, "physical"))
+            if (message.physical != null && $Object.hasOwnProperty.call(message, "physical"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.physical);
             return writer;
         };
@@ -2695,47 +2862,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        CompactionRequest.decode = function decode(reader, length, error, long) {
+        CompactionRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.CompactionRequest();
+            message = _target || new $root.etcdserverpb.CompactionRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.revision = Number(readInt64(reader));
-                        break;
-                    }
-                case 2: {
-                        message.physical = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.revision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.physical = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2755,16 +2929,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new CompactionResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a CompactionResponse.
-         * @implements ICompactionResponse
          * @constructor
          * @param {etcdserverpb.ICompactionResponse=} [properties] Properties to set
          */
-        function CompactionResponse(properties) {
+        const CompactionResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * CompactionResponse header.
@@ -2783,15 +2956,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        CompactionResponse.encode = function encode(message, writer, q) {
+        CompactionResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -2806,43 +2979,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        CompactionResponse.decode = function decode(reader, length, error, long) {
+        CompactionResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.CompactionResponse();
+            message = _target || new $root.etcdserverpb.CompactionResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -2866,18 +3044,17 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new Member.
          * @memberof etcdserverpb
          * @classdesc Represents a Member.
-         * @implements IMember
          * @constructor
          * @param {etcdserverpb.IMember=} [properties] Properties to set
          */
-        function Member(properties) {
+        const Member = function (properties) {
             this.peerURLs = [];
             this.clientURLs = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Member ID.
@@ -2928,16 +3105,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        Member.encode = function encode(message, writer, q) {
+        Member.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
             if (message.peerURLs != null && message.peerURLs.length)
                 for (let i = 0; i < message.peerURLs.length; ++i)
@@ -2945,7 +3122,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (message.clientURLs != null && message.clientURLs.length)
                 for (let i = 0; i < message.clientURLs.length; ++i)
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.clientURLs[i]);
-            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+            if (message.isLearner != null && $Object.hasOwnProperty.call(message, "isLearner"))
                 writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isLearner);
             return writer;
         };
@@ -2961,63 +3138,76 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        Member.decode = function decode(reader, length, error, long) {
+        Member.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.Member();
+            message = _target || new $root.etcdserverpb.Member();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readUint64(reader);
-                        break;
-                    }
-                case 2: {
-                        message.name = reader.string();
-                        break;
-                    }
-                case 3: {
-                        if (!(message.peerURLs && message.peerURLs.length))
-                            message.peerURLs = [];
-                        message.peerURLs.push(reader.string());
-                        break;
-                    }
-                case 4: {
-                        if (!(message.clientURLs && message.clientURLs.length))
-                            message.clientURLs = [];
-                        message.clientURLs.push(reader.string());
-                        break;
-                    }
-                case 5: {
-                        message.isLearner = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readUint64(reader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.stringVerify();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.stringVerify());
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.clientURLs && message.clientURLs.length))
+                            message.clientURLs = [];
+                        message.clientURLs.push(reader.stringVerify());
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.isLearner = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3038,17 +3228,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberAddRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberAddRequest.
-         * @implements IMemberAddRequest
          * @constructor
          * @param {etcdserverpb.IMemberAddRequest=} [properties] Properties to set
          */
-        function MemberAddRequest(properties) {
+        const MemberAddRequest = function (properties) {
             this.peerURLs = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberAddRequest peerURLs.
@@ -3075,17 +3264,17 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberAddRequest.encode = function encode(message, writer, q) {
+        MemberAddRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             if (message.peerURLs != null && message.peerURLs.length)
                 for (let i = 0; i < message.peerURLs.length; ++i)
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.peerURLs[i]);
-            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+            if (message.isLearner != null && $Object.hasOwnProperty.call(message, "isLearner"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isLearner);
             return writer;
         };
@@ -3101,49 +3290,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberAddRequest.decode = function decode(reader, length, error, long) {
+        MemberAddRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberAddRequest();
+            message = _target || new $root.etcdserverpb.MemberAddRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        if (!(message.peerURLs && message.peerURLs.length))
-                            message.peerURLs = [];
-                        message.peerURLs.push(reader.string());
-                        break;
-                    }
-                case 2: {
-                        message.isLearner = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.stringVerify());
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.isLearner = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3165,17 +3361,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberAddResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberAddResponse.
-         * @implements IMemberAddResponse
          * @constructor
          * @param {etcdserverpb.IMemberAddResponse=} [properties] Properties to set
          */
-        function MemberAddResponse(properties) {
+        const MemberAddResponse = function (properties) {
             this.members = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberAddResponse header.
@@ -3210,20 +3405,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberAddResponse.encode = function encode(message, writer, q) {
+        MemberAddResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.member != null && Object.hasOwnProperty.call(message, "member"))
-                $root.etcdserverpb.Member.encode(message.member, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.member != null && $Object.hasOwnProperty.call(message, "member"))
+                $root.etcdserverpb.Member.encode(message.member, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             if (message.members != null && message.members.length)
                 for (let i = 0; i < message.members.length; ++i)
-                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -3238,53 +3433,62 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberAddResponse.decode = function decode(reader, length, error, long) {
+        MemberAddResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberAddResponse();
+            message = _target || new $root.etcdserverpb.MemberAddResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.member = $root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 3: {
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.member = $root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1, message.member);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3304,16 +3508,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberRemoveRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberRemoveRequest.
-         * @implements IMemberRemoveRequest
          * @constructor
          * @param {etcdserverpb.IMemberRemoveRequest=} [properties] Properties to set
          */
-        function MemberRemoveRequest(properties) {
+        const MemberRemoveRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberRemoveRequest ID.
@@ -3332,14 +3535,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberRemoveRequest.encode = function encode(message, writer, q) {
+        MemberRemoveRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             return writer;
         };
@@ -3355,43 +3558,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberRemoveRequest.decode = function decode(reader, length, error, long) {
+        MemberRemoveRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberRemoveRequest();
+            message = _target || new $root.etcdserverpb.MemberRemoveRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readUint64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readUint64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3412,17 +3620,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberRemoveResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberRemoveResponse.
-         * @implements IMemberRemoveResponse
          * @constructor
          * @param {etcdserverpb.IMemberRemoveResponse=} [properties] Properties to set
          */
-        function MemberRemoveResponse(properties) {
+        const MemberRemoveResponse = function (properties) {
             this.members = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberRemoveResponse header.
@@ -3449,18 +3656,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberRemoveResponse.encode = function encode(message, writer, q) {
+        MemberRemoveResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.members != null && message.members.length)
                 for (let i = 0; i < message.members.length; ++i)
-                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -3475,49 +3682,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberRemoveResponse.decode = function decode(reader, length, error, long) {
+        MemberRemoveResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberRemoveResponse();
+            message = _target || new $root.etcdserverpb.MemberRemoveResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3538,17 +3752,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberUpdateRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberUpdateRequest.
-         * @implements IMemberUpdateRequest
          * @constructor
          * @param {etcdserverpb.IMemberUpdateRequest=} [properties] Properties to set
          */
-        function MemberUpdateRequest(properties) {
+        const MemberUpdateRequest = function (properties) {
             this.peerURLs = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberUpdateRequest ID.
@@ -3575,14 +3788,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberUpdateRequest.encode = function encode(message, writer, q) {
+        MemberUpdateRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             if (message.peerURLs != null && message.peerURLs.length)
                 for (let i = 0; i < message.peerURLs.length; ++i)
@@ -3601,49 +3814,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberUpdateRequest.decode = function decode(reader, length, error, long) {
+        MemberUpdateRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberUpdateRequest();
+            message = _target || new $root.etcdserverpb.MemberUpdateRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readUint64(reader);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.peerURLs && message.peerURLs.length))
-                            message.peerURLs = [];
-                        message.peerURLs.push(reader.string());
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readUint64(reader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3664,17 +3884,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberUpdateResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberUpdateResponse.
-         * @implements IMemberUpdateResponse
          * @constructor
          * @param {etcdserverpb.IMemberUpdateResponse=} [properties] Properties to set
          */
-        function MemberUpdateResponse(properties) {
+        const MemberUpdateResponse = function (properties) {
             this.members = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberUpdateResponse header.
@@ -3701,18 +3920,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberUpdateResponse.encode = function encode(message, writer, q) {
+        MemberUpdateResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.members != null && message.members.length)
                 for (let i = 0; i < message.members.length; ++i)
-                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -3727,49 +3946,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberUpdateResponse.decode = function decode(reader, length, error, long) {
+        MemberUpdateResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberUpdateResponse();
+            message = _target || new $root.etcdserverpb.MemberUpdateResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3789,16 +4015,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberListRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberListRequest.
-         * @implements IMemberListRequest
          * @constructor
          * @param {etcdserverpb.IMemberListRequest=} [properties] Properties to set
          */
-        function MemberListRequest(properties) {
+        const MemberListRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberListRequest linearizable.
@@ -3817,14 +4042,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberListRequest.encode = function encode(message, writer, q) {
+        MemberListRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.linearizable != null && Object.hasOwnProperty.call(message, "linearizable"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.linearizable != null && $Object.hasOwnProperty.call(message, "linearizable"))
                 writer.uint32(/* id 1, wireType 0 =*/8).bool(message.linearizable);
             return writer;
         };
@@ -3840,43 +4065,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberListRequest.decode = function decode(reader, length, error, long) {
+        MemberListRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberListRequest();
+            message = _target || new $root.etcdserverpb.MemberListRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.linearizable = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.linearizable = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -3897,17 +4127,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberListResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberListResponse.
-         * @implements IMemberListResponse
          * @constructor
          * @param {etcdserverpb.IMemberListResponse=} [properties] Properties to set
          */
-        function MemberListResponse(properties) {
+        const MemberListResponse = function (properties) {
             this.members = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberListResponse header.
@@ -3934,18 +4163,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberListResponse.encode = function encode(message, writer, q) {
+        MemberListResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.members != null && message.members.length)
                 for (let i = 0; i < message.members.length; ++i)
-                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -3960,49 +4189,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberListResponse.decode = function decode(reader, length, error, long) {
+        MemberListResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberListResponse();
+            message = _target || new $root.etcdserverpb.MemberListResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4022,16 +4258,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberPromoteRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberPromoteRequest.
-         * @implements IMemberPromoteRequest
          * @constructor
          * @param {etcdserverpb.IMemberPromoteRequest=} [properties] Properties to set
          */
-        function MemberPromoteRequest(properties) {
+        const MemberPromoteRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberPromoteRequest ID.
@@ -4050,14 +4285,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberPromoteRequest.encode = function encode(message, writer, q) {
+        MemberPromoteRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.ID));
             return writer;
         };
@@ -4073,43 +4308,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberPromoteRequest.decode = function decode(reader, length, error, long) {
+        MemberPromoteRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberPromoteRequest();
+            message = _target || new $root.etcdserverpb.MemberPromoteRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readUint64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readUint64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4130,17 +4370,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MemberPromoteResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MemberPromoteResponse.
-         * @implements IMemberPromoteResponse
          * @constructor
          * @param {etcdserverpb.IMemberPromoteResponse=} [properties] Properties to set
          */
-        function MemberPromoteResponse(properties) {
+        const MemberPromoteResponse = function (properties) {
             this.members = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MemberPromoteResponse header.
@@ -4167,18 +4406,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MemberPromoteResponse.encode = function encode(message, writer, q) {
+        MemberPromoteResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.members != null && message.members.length)
                 for (let i = 0; i < message.members.length; ++i)
-                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -4193,49 +4432,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MemberPromoteResponse.decode = function decode(reader, length, error, long) {
+        MemberPromoteResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MemberPromoteResponse();
+            message = _target || new $root.etcdserverpb.MemberPromoteResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4256,16 +4502,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseGrantRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseGrantRequest.
-         * @implements ILeaseGrantRequest
          * @constructor
          * @param {etcdserverpb.ILeaseGrantRequest=} [properties] Properties to set
          */
-        function LeaseGrantRequest(properties) {
+        const LeaseGrantRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseGrantRequest TTL.
@@ -4292,16 +4537,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseGrantRequest.encode = function encode(message, writer, q) {
+        LeaseGrantRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.TTL != null && $Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(message.TTL);
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
             return writer;
         };
@@ -4317,47 +4562,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseGrantRequest.decode = function decode(reader, length, error, long) {
+        LeaseGrantRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseGrantRequest();
+            message = _target || new $root.etcdserverpb.LeaseGrantRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.TTL = Number(readInt64(reader));
-                        break;
-                    }
-                case 2: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.TTL = Number(readInt64(reader));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4380,16 +4632,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseGrantResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseGrantResponse.
-         * @implements ILeaseGrantResponse
          * @constructor
          * @param {etcdserverpb.ILeaseGrantResponse=} [properties] Properties to set
          */
-        function LeaseGrantResponse(properties) {
+        const LeaseGrantResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseGrantResponse header.
@@ -4432,20 +4683,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseGrantResponse.encode = function encode(message, writer, q) {
+        LeaseGrantResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
-            if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
+            if (message.TTL != null && $Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
-            if (message.error != null && Object.hasOwnProperty.call(message, "error"))
+            if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
                 writer.uint32(/* id 4, wireType 2 =*/34).string(message.error);
             return writer;
         };
@@ -4461,55 +4712,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseGrantResponse.decode = function decode(reader, length, error, long) {
+        LeaseGrantResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseGrantResponse();
+            message = _target || new $root.etcdserverpb.LeaseGrantResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.TTL = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.error = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.TTL = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.error = reader.stringVerify();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4529,16 +4791,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseRevokeRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseRevokeRequest.
-         * @implements ILeaseRevokeRequest
          * @constructor
          * @param {etcdserverpb.ILeaseRevokeRequest=} [properties] Properties to set
          */
-        function LeaseRevokeRequest(properties) {
+        const LeaseRevokeRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseRevokeRequest ID.
@@ -4557,14 +4818,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseRevokeRequest.encode = function encode(message, writer, q) {
+        LeaseRevokeRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
@@ -4580,43 +4841,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseRevokeRequest.decode = function decode(reader, length, error, long) {
+        LeaseRevokeRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseRevokeRequest();
+            message = _target || new $root.etcdserverpb.LeaseRevokeRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4636,16 +4902,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseRevokeResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseRevokeResponse.
-         * @implements ILeaseRevokeResponse
          * @constructor
          * @param {etcdserverpb.ILeaseRevokeResponse=} [properties] Properties to set
          */
-        function LeaseRevokeResponse(properties) {
+        const LeaseRevokeResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseRevokeResponse header.
@@ -4664,15 +4929,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseRevokeResponse.encode = function encode(message, writer, q) {
+        LeaseRevokeResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -4687,43 +4952,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseRevokeResponse.decode = function decode(reader, length, error, long) {
+        LeaseRevokeResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseRevokeResponse();
+            message = _target || new $root.etcdserverpb.LeaseRevokeResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4743,16 +5013,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseKeepAliveRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseKeepAliveRequest.
-         * @implements ILeaseKeepAliveRequest
          * @constructor
          * @param {etcdserverpb.ILeaseKeepAliveRequest=} [properties] Properties to set
          */
-        function LeaseKeepAliveRequest(properties) {
+        const LeaseKeepAliveRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseKeepAliveRequest ID.
@@ -4771,14 +5040,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseKeepAliveRequest.encode = function encode(message, writer, q) {
+        LeaseKeepAliveRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
@@ -4794,43 +5063,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseKeepAliveRequest.decode = function decode(reader, length, error, long) {
+        LeaseKeepAliveRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseKeepAliveRequest();
+            message = _target || new $root.etcdserverpb.LeaseKeepAliveRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4852,16 +5126,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseKeepAliveResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseKeepAliveResponse.
-         * @implements ILeaseKeepAliveResponse
          * @constructor
          * @param {etcdserverpb.ILeaseKeepAliveResponse=} [properties] Properties to set
          */
-        function LeaseKeepAliveResponse(properties) {
+        const LeaseKeepAliveResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseKeepAliveResponse header.
@@ -4896,18 +5169,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseKeepAliveResponse.encode = function encode(message, writer, q) {
+        LeaseKeepAliveResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
-            if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
+            if (message.TTL != null && $Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
             return writer;
         };
@@ -4923,51 +5196,60 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseKeepAliveResponse.decode = function decode(reader, length, error, long) {
+        LeaseKeepAliveResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseKeepAliveResponse();
+            message = _target || new $root.etcdserverpb.LeaseKeepAliveResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.TTL = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.TTL = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -4988,16 +5270,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseTimeToLiveRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseTimeToLiveRequest.
-         * @implements ILeaseTimeToLiveRequest
          * @constructor
          * @param {etcdserverpb.ILeaseTimeToLiveRequest=} [properties] Properties to set
          */
-        function LeaseTimeToLiveRequest(properties) {
+        const LeaseTimeToLiveRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseTimeToLiveRequest ID.
@@ -5024,16 +5305,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseTimeToLiveRequest.encode = function encode(message, writer, q) {
+        LeaseTimeToLiveRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
-            if (message.keys != null && Object.hasOwnProperty.call(message, "keys"))
+            if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
                 writer.uint32(/* id 2, wireType 0 =*/16).bool(message.keys);
             return writer;
         };
@@ -5049,47 +5330,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseTimeToLiveRequest.decode = function decode(reader, length, error, long) {
+        LeaseTimeToLiveRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseTimeToLiveRequest();
+            message = _target || new $root.etcdserverpb.LeaseTimeToLiveRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                case 2: {
-                        message.keys = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.keys = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5113,17 +5401,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseTimeToLiveResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseTimeToLiveResponse.
-         * @implements ILeaseTimeToLiveResponse
          * @constructor
          * @param {etcdserverpb.ILeaseTimeToLiveResponse=} [properties] Properties to set
          */
-        function LeaseTimeToLiveResponse(properties) {
+        const LeaseTimeToLiveResponse = function (properties) {
             this.keys = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseTimeToLiveResponse header.
@@ -5174,20 +5461,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseTimeToLiveResponse.encode = function encode(message, writer, q) {
+        LeaseTimeToLiveResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.ID));
-            if (message.TTL != null && Object.hasOwnProperty.call(message, "TTL"))
+            if (message.TTL != null && $Object.hasOwnProperty.call(message, "TTL"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.TTL);
-            if (message.grantedTTL != null && Object.hasOwnProperty.call(message, "grantedTTL"))
+            if (message.grantedTTL != null && $Object.hasOwnProperty.call(message, "grantedTTL"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.grantedTTL);
             if (message.keys != null && message.keys.length)
                 for (let i = 0; i < message.keys.length; ++i)
@@ -5206,61 +5493,74 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseTimeToLiveResponse.decode = function decode(reader, length, error, long) {
+        LeaseTimeToLiveResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseTimeToLiveResponse();
+            message = _target || new $root.etcdserverpb.LeaseTimeToLiveResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
-                switch (tag >>> 3) {
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
                 case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
                     }
                 case 2: {
+                        if (wireType !== 0)
+                            break;
                         message.ID = readInt64(reader);
-                        break;
+                        continue;
                     }
                 case 3: {
+                        if (wireType !== 0)
+                            break;
                         message.TTL = Number(readInt64(reader));
-                        break;
+                        continue;
                     }
                 case 4: {
+                        if (wireType !== 0)
+                            break;
                         message.grantedTTL = Number(readInt64(reader));
-                        break;
+                        continue;
                     }
                 case 5: {
+                        if (wireType !== 2)
+                            break;
                         if (!(message.keys && message.keys.length))
                             message.keys = [];
                         message.keys.push(reader.bytes());
-                        break;
+                        continue;
                     }
-                default:
-                    reader.skipType(tag & 7, long);
-                    break;
                 }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5279,16 +5579,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseLeasesRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseLeasesRequest.
-         * @implements ILeaseLeasesRequest
          * @constructor
          * @param {etcdserverpb.ILeaseLeasesRequest=} [properties] Properties to set
          */
-        function LeaseLeasesRequest(properties) {
+        const LeaseLeasesRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified LeaseLeasesRequest message. Does not implicitly {@link etcdserverpb.LeaseLeasesRequest.verify|verify} messages.
@@ -5299,13 +5598,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseLeasesRequest.encode = function encode(message, writer, q) {
+        LeaseLeasesRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -5320,39 +5619,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseLeasesRequest.decode = function decode(reader, length, error, long) {
+        LeaseLeasesRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseLeasesRequest();
+            message = _target || new $root.etcdserverpb.LeaseLeasesRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5372,16 +5671,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseStatus.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseStatus.
-         * @implements ILeaseStatus
          * @constructor
          * @param {etcdserverpb.ILeaseStatus=} [properties] Properties to set
          */
-        function LeaseStatus(properties) {
+        const LeaseStatus = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseStatus ID.
@@ -5400,14 +5698,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseStatus.encode = function encode(message, writer, q) {
+        LeaseStatus.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ID != null && $Object.hasOwnProperty.call(message, "ID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.ID));
             return writer;
         };
@@ -5423,43 +5721,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseStatus.decode = function decode(reader, length, error, long) {
+        LeaseStatus.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseStatus();
+            message = _target || new $root.etcdserverpb.LeaseStatus();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.ID = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.ID = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5480,17 +5783,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new LeaseLeasesResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a LeaseLeasesResponse.
-         * @implements ILeaseLeasesResponse
          * @constructor
          * @param {etcdserverpb.ILeaseLeasesResponse=} [properties] Properties to set
          */
-        function LeaseLeasesResponse(properties) {
+        const LeaseLeasesResponse = function (properties) {
             this.leases = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaseLeasesResponse header.
@@ -5517,18 +5819,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaseLeasesResponse.encode = function encode(message, writer, q) {
+        LeaseLeasesResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.leases != null && message.leases.length)
                 for (let i = 0; i < message.leases.length; ++i)
-                    $root.etcdserverpb.LeaseStatus.encode(message.leases[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.LeaseStatus.encode(message.leases[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -5543,49 +5845,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaseLeasesResponse.decode = function decode(reader, length, error, long) {
+        LeaseLeasesResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.LeaseLeasesResponse();
+            message = _target || new $root.etcdserverpb.LeaseLeasesResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.leases && message.leases.length))
-                            message.leases = [];
-                        message.leases.push($root.etcdserverpb.LeaseStatus.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.leases && message.leases.length))
+                            message.leases = [];
+                        message.leases.push($root.etcdserverpb.LeaseStatus.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5601,7 +5910,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
      * @property {number} CORRUPT=2 CORRUPT value
      */
     etcdserverpb.AlarmType = (function() {
-        const valuesById = {}, values = Object.create(valuesById);
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
         values[valuesById[0] = "NONE"] = 0;
         values[valuesById[1] = "NOSPACE"] = 1;
         values[valuesById[2] = "CORRUPT"] = 2;
@@ -5623,16 +5932,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AlarmRequest.
          * @memberof etcdserverpb
          * @classdesc Represents an AlarmRequest.
-         * @implements IAlarmRequest
          * @constructor
          * @param {etcdserverpb.IAlarmRequest=} [properties] Properties to set
          */
-        function AlarmRequest(properties) {
+        const AlarmRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AlarmRequest action.
@@ -5667,18 +5975,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AlarmRequest.encode = function encode(message, writer, q) {
+        AlarmRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.action != null && Object.hasOwnProperty.call(message, "action"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int32(message.action);
-            if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
+            if (message.memberID != null && $Object.hasOwnProperty.call(message, "memberID"))
                 writer.uint32(/* id 2, wireType 0 =*/16).uint64(toLong(message.memberID));
-            if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
+            if (message.alarm != null && $Object.hasOwnProperty.call(message, "alarm"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int32(message.alarm);
             return writer;
         };
@@ -5694,51 +6002,60 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AlarmRequest.decode = function decode(reader, length, error, long) {
+        AlarmRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AlarmRequest();
+            message = _target || new $root.etcdserverpb.AlarmRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.action = reader.int32();
-                        break;
-                    }
-                case 2: {
-                        message.memberID = readUint64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.alarm = reader.int32();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.action = reader.int32();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.memberID = readUint64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.alarm = reader.int32();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5751,7 +6068,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} DEACTIVATE=2 DEACTIVATE value
          */
         AlarmRequest.AlarmAction = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "GET"] = 0;
             values[valuesById[1] = "ACTIVATE"] = 1;
             values[valuesById[2] = "DEACTIVATE"] = 2;
@@ -5775,16 +6092,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AlarmMember.
          * @memberof etcdserverpb
          * @classdesc Represents an AlarmMember.
-         * @implements IAlarmMember
          * @constructor
          * @param {etcdserverpb.IAlarmMember=} [properties] Properties to set
          */
-        function AlarmMember(properties) {
+        const AlarmMember = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AlarmMember memberID.
@@ -5811,16 +6127,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AlarmMember.encode = function encode(message, writer, q) {
+        AlarmMember.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.memberID != null && $Object.hasOwnProperty.call(message, "memberID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.memberID));
-            if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
+            if (message.alarm != null && $Object.hasOwnProperty.call(message, "alarm"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int32(message.alarm);
             return writer;
         };
@@ -5836,47 +6152,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AlarmMember.decode = function decode(reader, length, error, long) {
+        AlarmMember.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AlarmMember();
+            message = _target || new $root.etcdserverpb.AlarmMember();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.memberID = readUint64(reader);
-                        break;
-                    }
-                case 2: {
-                        message.alarm = reader.int32();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.memberID = readUint64(reader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.alarm = reader.int32();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -5897,17 +6220,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new AlarmResponse.
          * @memberof etcdserverpb
          * @classdesc Represents an AlarmResponse.
-         * @implements IAlarmResponse
          * @constructor
          * @param {etcdserverpb.IAlarmResponse=} [properties] Properties to set
          */
-        function AlarmResponse(properties) {
+        const AlarmResponse = function (properties) {
             this.alarms = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * AlarmResponse header.
@@ -5934,18 +6256,18 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        AlarmResponse.encode = function encode(message, writer, q) {
+        AlarmResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             if (message.alarms != null && message.alarms.length)
                 for (let i = 0; i < message.alarms.length; ++i)
-                    $root.etcdserverpb.AlarmMember.encode(message.alarms[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    $root.etcdserverpb.AlarmMember.encode(message.alarms[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -5960,49 +6282,56 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        AlarmResponse.decode = function decode(reader, length, error, long) {
+        AlarmResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.AlarmResponse();
+            message = _target || new $root.etcdserverpb.AlarmResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        if (!(message.alarms && message.alarms.length))
-                            message.alarms = [];
-                        message.alarms.push($root.etcdserverpb.AlarmMember.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.alarms && message.alarms.length))
+                            message.alarms = [];
+                        message.alarms.push($root.etcdserverpb.AlarmMember.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6021,16 +6350,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new StatusRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a StatusRequest.
-         * @implements IStatusRequest
          * @constructor
          * @param {etcdserverpb.IStatusRequest=} [properties] Properties to set
          */
-        function StatusRequest(properties) {
+        const StatusRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified StatusRequest message. Does not implicitly {@link etcdserverpb.StatusRequest.verify|verify} messages.
@@ -6041,13 +6369,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        StatusRequest.encode = function encode(message, writer, q) {
+        StatusRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -6062,39 +6390,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        StatusRequest.decode = function decode(reader, length, error, long) {
+        StatusRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.StatusRequest();
+            message = _target || new $root.etcdserverpb.StatusRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6126,17 +6454,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new StatusResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a StatusResponse.
-         * @implements IStatusResponse
          * @constructor
          * @param {etcdserverpb.IStatusResponse=} [properties] Properties to set
          */
-        function StatusResponse(properties) {
+        const StatusResponse = function (properties) {
             this.errors = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * StatusResponse header.
@@ -6251,40 +6578,40 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        StatusResponse.encode = function encode(message, writer, q) {
+        StatusResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.version);
-            if (message.dbSize != null && Object.hasOwnProperty.call(message, "dbSize"))
+            if (message.dbSize != null && $Object.hasOwnProperty.call(message, "dbSize"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.dbSize);
-            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+            if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
                 writer.uint32(/* id 4, wireType 0 =*/32).uint64(toLong(message.leader));
-            if (message.raftIndex != null && Object.hasOwnProperty.call(message, "raftIndex"))
+            if (message.raftIndex != null && $Object.hasOwnProperty.call(message, "raftIndex"))
                 writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.raftIndex);
-            if (message.raftTerm != null && Object.hasOwnProperty.call(message, "raftTerm"))
+            if (message.raftTerm != null && $Object.hasOwnProperty.call(message, "raftTerm"))
                 writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.raftTerm);
-            if (message.raftAppliedIndex != null && Object.hasOwnProperty.call(message, "raftAppliedIndex"))
+            if (message.raftAppliedIndex != null && $Object.hasOwnProperty.call(message, "raftAppliedIndex"))
                 writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.raftAppliedIndex);
             if (message.errors != null && message.errors.length)
                 for (let i = 0; i < message.errors.length; ++i)
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.errors[i]);
-            if (message.dbSizeInUse != null && Object.hasOwnProperty.call(message, "dbSizeInUse"))
+            if (message.dbSizeInUse != null && $Object.hasOwnProperty.call(message, "dbSizeInUse"))
                 writer.uint32(/* id 9, wireType 0 =*/72).int64(message.dbSizeInUse);
-            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+            if (message.isLearner != null && $Object.hasOwnProperty.call(message, "isLearner"))
                 writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isLearner);
-            if (message.storageVersion != null && Object.hasOwnProperty.call(message, "storageVersion"))
+            if (message.storageVersion != null && $Object.hasOwnProperty.call(message, "storageVersion"))
                 writer.uint32(/* id 11, wireType 2 =*/90).string(message.storageVersion);
-            if (message.dbSizeQuota != null && Object.hasOwnProperty.call(message, "dbSizeQuota"))
+            if (message.dbSizeQuota != null && $Object.hasOwnProperty.call(message, "dbSizeQuota"))
                 writer.uint32(/* id 12, wireType 0 =*/96).int64(message.dbSizeQuota);
-            if (message.downgradeInfo != null && Object.hasOwnProperty.call(message, "downgradeInfo"))
-                $root.etcdserverpb.DowngradeInfo.encode(message.downgradeInfo, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
+            if (message.downgradeInfo != null && $Object.hasOwnProperty.call(message, "downgradeInfo"))
+                $root.etcdserverpb.DowngradeInfo.encode(message.downgradeInfo, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -6299,93 +6626,122 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        StatusResponse.decode = function decode(reader, length, error, long) {
+        StatusResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.StatusResponse();
+            message = _target || new $root.etcdserverpb.StatusResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.version = reader.string();
-                        break;
-                    }
-                case 3: {
-                        message.dbSize = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.leader = readUint64(reader);
-                        break;
-                    }
-                case 5: {
-                        message.raftIndex = Number(readInt64(reader));
-                        break;
-                    }
-                case 6: {
-                        message.raftTerm = Number(readInt64(reader));
-                        break;
-                    }
-                case 7: {
-                        message.raftAppliedIndex = Number(readInt64(reader));
-                        break;
-                    }
-                case 8: {
-                        if (!(message.errors && message.errors.length))
-                            message.errors = [];
-                        message.errors.push(reader.string());
-                        break;
-                    }
-                case 9: {
-                        message.dbSizeInUse = Number(readInt64(reader));
-                        break;
-                    }
-                case 10: {
-                        message.isLearner = reader.bool();
-                        break;
-                    }
-                case 11: {
-                        message.storageVersion = reader.string();
-                        break;
-                    }
-                case 12: {
-                        message.dbSizeQuota = Number(readInt64(reader));
-                        break;
-                    }
-                case 13: {
-                        message.downgradeInfo = $root.etcdserverpb.DowngradeInfo.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.version = reader.stringVerify();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.dbSize = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.leader = readUint64(reader);
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.raftIndex = Number(readInt64(reader));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.raftTerm = Number(readInt64(reader));
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 0)
+                            break;
+                        message.raftAppliedIndex = Number(readInt64(reader));
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.errors && message.errors.length))
+                            message.errors = [];
+                        message.errors.push(reader.stringVerify());
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 0)
+                            break;
+                        message.dbSizeInUse = Number(readInt64(reader));
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 0)
+                            break;
+                        message.isLearner = reader.bool();
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        message.storageVersion = reader.stringVerify();
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        message.dbSizeQuota = Number(readInt64(reader));
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 2)
+                            break;
+                        message.downgradeInfo = $root.etcdserverpb.DowngradeInfo.decode(reader, reader.size(), $undefined, _depth + 1, message.downgradeInfo);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6406,16 +6762,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DowngradeInfo.
          * @memberof etcdserverpb
          * @classdesc Represents a DowngradeInfo.
-         * @implements IDowngradeInfo
          * @constructor
          * @param {etcdserverpb.IDowngradeInfo=} [properties] Properties to set
          */
-        function DowngradeInfo(properties) {
+        const DowngradeInfo = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * DowngradeInfo enabled.
@@ -6442,16 +6797,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DowngradeInfo.encode = function encode(message, writer, q) {
+        DowngradeInfo.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.enabled != null && Object.hasOwnProperty.call(message, "enabled"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.enabled != null && $Object.hasOwnProperty.call(message, "enabled"))
                 writer.uint32(/* id 1, wireType 0 =*/8).bool(message.enabled);
-            if (message.targetVersion != null && Object.hasOwnProperty.call(message, "targetVersion"))
+            if (message.targetVersion != null && $Object.hasOwnProperty.call(message, "targetVersion"))
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.targetVersion);
             return writer;
         };
@@ -6467,47 +6822,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DowngradeInfo.decode = function decode(reader, length, error, long) {
+        DowngradeInfo.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DowngradeInfo();
+            message = _target || new $root.etcdserverpb.DowngradeInfo();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.enabled = reader.bool();
-                        break;
-                    }
-                case 2: {
-                        message.targetVersion = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.enabled = reader.bool();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.targetVersion = reader.stringVerify();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6526,16 +6888,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DefragmentRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a DefragmentRequest.
-         * @implements IDefragmentRequest
          * @constructor
          * @param {etcdserverpb.IDefragmentRequest=} [properties] Properties to set
          */
-        function DefragmentRequest(properties) {
+        const DefragmentRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified DefragmentRequest message. Does not implicitly {@link etcdserverpb.DefragmentRequest.verify|verify} messages.
@@ -6546,13 +6907,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DefragmentRequest.encode = function encode(message, writer, q) {
+        DefragmentRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -6567,39 +6928,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DefragmentRequest.decode = function decode(reader, length, error, long) {
+        DefragmentRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DefragmentRequest();
+            message = _target || new $root.etcdserverpb.DefragmentRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6619,16 +6980,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DefragmentResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a DefragmentResponse.
-         * @implements IDefragmentResponse
          * @constructor
          * @param {etcdserverpb.IDefragmentResponse=} [properties] Properties to set
          */
-        function DefragmentResponse(properties) {
+        const DefragmentResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * DefragmentResponse header.
@@ -6647,15 +7007,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DefragmentResponse.encode = function encode(message, writer, q) {
+        DefragmentResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -6670,43 +7030,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DefragmentResponse.decode = function decode(reader, length, error, long) {
+        DefragmentResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DefragmentResponse();
+            message = _target || new $root.etcdserverpb.DefragmentResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6725,16 +7090,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new HashRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a HashRequest.
-         * @implements IHashRequest
          * @constructor
          * @param {etcdserverpb.IHashRequest=} [properties] Properties to set
          */
-        function HashRequest(properties) {
+        const HashRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified HashRequest message. Does not implicitly {@link etcdserverpb.HashRequest.verify|verify} messages.
@@ -6745,13 +7109,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        HashRequest.encode = function encode(message, writer, q) {
+        HashRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -6766,39 +7130,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        HashRequest.decode = function decode(reader, length, error, long) {
+        HashRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.HashRequest();
+            message = _target || new $root.etcdserverpb.HashRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6819,16 +7183,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new HashResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a HashResponse.
-         * @implements IHashResponse
          * @constructor
          * @param {etcdserverpb.IHashResponse=} [properties] Properties to set
          */
-        function HashResponse(properties) {
+        const HashResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * HashResponse header.
@@ -6855,16 +7218,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        HashResponse.encode = function encode(message, writer, q) {
+        HashResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.hash != null && $Object.hasOwnProperty.call(message, "hash"))
                 writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.hash);
             return writer;
         };
@@ -6880,47 +7243,54 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        HashResponse.decode = function decode(reader, length, error, long) {
+        HashResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.HashResponse();
+            message = _target || new $root.etcdserverpb.HashResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.hash = reader.uint32();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.hash = reader.uint32();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -6940,16 +7310,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new HashKVRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a HashKVRequest.
-         * @implements IHashKVRequest
          * @constructor
          * @param {etcdserverpb.IHashKVRequest=} [properties] Properties to set
          */
-        function HashKVRequest(properties) {
+        const HashKVRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * HashKVRequest revision.
@@ -6968,14 +7337,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        HashKVRequest.encode = function encode(message, writer, q) {
+        HashKVRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(message.revision);
             return writer;
         };
@@ -6991,43 +7360,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        HashKVRequest.decode = function decode(reader, length, error, long) {
+        HashKVRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.HashKVRequest();
+            message = _target || new $root.etcdserverpb.HashKVRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.revision = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.revision = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7050,16 +7424,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new HashKVResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a HashKVResponse.
-         * @implements IHashKVResponse
          * @constructor
          * @param {etcdserverpb.IHashKVResponse=} [properties] Properties to set
          */
-        function HashKVResponse(properties) {
+        const HashKVResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * HashKVResponse header.
@@ -7102,20 +7475,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        HashKVResponse.encode = function encode(message, writer, q) {
+        HashKVResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.hash != null && $Object.hasOwnProperty.call(message, "hash"))
                 writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.hash);
-            if (message.compactRevision != null && Object.hasOwnProperty.call(message, "compactRevision"))
+            if (message.compactRevision != null && $Object.hasOwnProperty.call(message, "compactRevision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.compactRevision);
-            if (message.hashRevision != null && Object.hasOwnProperty.call(message, "hashRevision"))
+            if (message.hashRevision != null && $Object.hasOwnProperty.call(message, "hashRevision"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.hashRevision);
             return writer;
         };
@@ -7131,55 +7504,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        HashKVResponse.decode = function decode(reader, length, error, long) {
+        HashKVResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.HashKVResponse();
+            message = _target || new $root.etcdserverpb.HashKVResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.hash = reader.uint32();
-                        break;
-                    }
-                case 3: {
-                        message.compactRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.hashRevision = Number(readInt64(reader));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.hash = reader.uint32();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.compactRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.hashRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7198,16 +7582,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new SnapshotRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a SnapshotRequest.
-         * @implements ISnapshotRequest
          * @constructor
          * @param {etcdserverpb.ISnapshotRequest=} [properties] Properties to set
          */
-        function SnapshotRequest(properties) {
+        const SnapshotRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified SnapshotRequest message. Does not implicitly {@link etcdserverpb.SnapshotRequest.verify|verify} messages.
@@ -7218,13 +7601,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        SnapshotRequest.encode = function encode(message, writer, q) {
+        SnapshotRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -7239,39 +7622,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        SnapshotRequest.decode = function decode(reader, length, error, long) {
+        SnapshotRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.SnapshotRequest();
+            message = _target || new $root.etcdserverpb.SnapshotRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7294,16 +7677,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new SnapshotResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a SnapshotResponse.
-         * @implements ISnapshotResponse
          * @constructor
          * @param {etcdserverpb.ISnapshotResponse=} [properties] Properties to set
          */
-        function SnapshotResponse(properties) {
+        const SnapshotResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * SnapshotResponse header.
@@ -7346,20 +7728,20 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        SnapshotResponse.encode = function encode(message, writer, q) {
+        SnapshotResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.remainingBytes != null && Object.hasOwnProperty.call(message, "remainingBytes"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.remainingBytes != null && $Object.hasOwnProperty.call(message, "remainingBytes"))
                 writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.remainingBytes);
-            if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+            if (message.blob != null && $Object.hasOwnProperty.call(message, "blob"))
                 writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.blob);
-            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                 writer.uint32(/* id 4, wireType 2 =*/34).string(message.version);
             return writer;
         };
@@ -7375,55 +7757,66 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        SnapshotResponse.decode = function decode(reader, length, error, long) {
+        SnapshotResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.SnapshotResponse();
+            message = _target || new $root.etcdserverpb.SnapshotResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.remainingBytes = Number(readInt64(reader));
-                        break;
-                    }
-                case 3: {
-                        message.blob = reader.bytes();
-                        break;
-                    }
-                case 4: {
-                        message.version = reader.string();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.remainingBytes = Number(readInt64(reader));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.blob = reader.bytes();
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.version = reader.stringVerify();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7443,16 +7836,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MoveLeaderRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a MoveLeaderRequest.
-         * @implements IMoveLeaderRequest
          * @constructor
          * @param {etcdserverpb.IMoveLeaderRequest=} [properties] Properties to set
          */
-        function MoveLeaderRequest(properties) {
+        const MoveLeaderRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MoveLeaderRequest targetID.
@@ -7471,14 +7863,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MoveLeaderRequest.encode = function encode(message, writer, q) {
+        MoveLeaderRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.targetID != null && Object.hasOwnProperty.call(message, "targetID"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.targetID != null && $Object.hasOwnProperty.call(message, "targetID"))
                 writer.uint32(/* id 1, wireType 0 =*/8).uint64(toLong(message.targetID));
             return writer;
         };
@@ -7494,43 +7886,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MoveLeaderRequest.decode = function decode(reader, length, error, long) {
+        MoveLeaderRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MoveLeaderRequest();
+            message = _target || new $root.etcdserverpb.MoveLeaderRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.targetID = readUint64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.targetID = readUint64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7550,16 +7947,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new MoveLeaderResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a MoveLeaderResponse.
-         * @implements IMoveLeaderResponse
          * @constructor
          * @param {etcdserverpb.IMoveLeaderResponse=} [properties] Properties to set
          */
-        function MoveLeaderResponse(properties) {
+        const MoveLeaderResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * MoveLeaderResponse header.
@@ -7578,15 +7974,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        MoveLeaderResponse.encode = function encode(message, writer, q) {
+        MoveLeaderResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -7601,43 +7997,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        MoveLeaderResponse.decode = function decode(reader, length, error, long) {
+        MoveLeaderResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.MoveLeaderResponse();
+            message = _target || new $root.etcdserverpb.MoveLeaderResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7656,16 +8057,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DowngradeRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a DowngradeRequest.
-         * @implements IDowngradeRequest
          * @constructor
          * @param {etcdserverpb.IDowngradeRequest=} [properties] Properties to set
          */
-        function DowngradeRequest(properties) {
+        const DowngradeRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified DowngradeRequest message. Does not implicitly {@link etcdserverpb.DowngradeRequest.verify|verify} messages.
@@ -7676,13 +8076,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DowngradeRequest.encode = function encode(message, writer, q) {
+        DowngradeRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -7697,39 +8097,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DowngradeRequest.decode = function decode(reader, length, error, long) {
+        DowngradeRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DowngradeRequest();
+            message = _target || new $root.etcdserverpb.DowngradeRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7748,16 +8148,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new DowngradeResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a DowngradeResponse.
-         * @implements IDowngradeResponse
          * @constructor
          * @param {etcdserverpb.IDowngradeResponse=} [properties] Properties to set
          */
-        function DowngradeResponse(properties) {
+        const DowngradeResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified DowngradeResponse message. Does not implicitly {@link etcdserverpb.DowngradeResponse.verify|verify} messages.
@@ -7768,13 +8167,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        DowngradeResponse.encode = function encode(message, writer, q) {
+        DowngradeResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -7789,39 +8188,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        DowngradeResponse.decode = function decode(reader, length, error, long) {
+        DowngradeResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.DowngradeResponse();
+            message = _target || new $root.etcdserverpb.DowngradeResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7837,22 +8236,22 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {etcdserverpb.IWatchCreateRequest|null} [createRequest] WatchRequest createRequest
          * @property {etcdserverpb.IWatchCancelRequest|null} [cancelRequest] WatchRequest cancelRequest
          * @property {etcdserverpb.IWatchProgressRequest|null} [progressRequest] WatchRequest progressRequest
+         * @property {"createRequest"|"cancelRequest"|"progressRequest"} [requestUnion] WatchRequest requestUnion
          */
 
         /**
          * Constructs a new WatchRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a WatchRequest.
-         * @implements IWatchRequest
          * @constructor
          * @param {etcdserverpb.IWatchRequest=} [properties] Properties to set
          */
-        function WatchRequest(properties) {
+        const WatchRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * WatchRequest createRequest.
@@ -7887,7 +8286,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @memberof etcdserverpb.WatchRequest
          * @instance
          */
-        Object.defineProperty(WatchRequest.prototype, "requestUnion", {
+        $Object.defineProperty(WatchRequest.prototype, "requestUnion", {
             get: $util.oneOfGetter($oneOfFields = ["createRequest", "cancelRequest", "progressRequest"]),
             set: $util.oneOfSetter($oneOfFields)
         });
@@ -7901,19 +8300,19 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        WatchRequest.encode = function encode(message, writer, q) {
+        WatchRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.createRequest != null && Object.hasOwnProperty.call(message, "createRequest"))
-                $root.etcdserverpb.WatchCreateRequest.encode(message.createRequest, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.cancelRequest != null && Object.hasOwnProperty.call(message, "cancelRequest"))
-                $root.etcdserverpb.WatchCancelRequest.encode(message.cancelRequest, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
-            if (message.progressRequest != null && Object.hasOwnProperty.call(message, "progressRequest"))
-                $root.etcdserverpb.WatchProgressRequest.encode(message.progressRequest, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.createRequest != null && $Object.hasOwnProperty.call(message, "createRequest"))
+                $root.etcdserverpb.WatchCreateRequest.encode(message.createRequest, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.cancelRequest != null && $Object.hasOwnProperty.call(message, "cancelRequest"))
+                $root.etcdserverpb.WatchCancelRequest.encode(message.cancelRequest, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+            if (message.progressRequest != null && $Object.hasOwnProperty.call(message, "progressRequest"))
+                $root.etcdserverpb.WatchProgressRequest.encode(message.progressRequest, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -7928,51 +8327,60 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        WatchRequest.decode = function decode(reader, length, error, long) {
+        WatchRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.WatchRequest();
+            message = _target || new $root.etcdserverpb.WatchRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.createRequest = $root.etcdserverpb.WatchCreateRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.cancelRequest = $root.etcdserverpb.WatchCancelRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 3: {
-                        message.progressRequest = $root.etcdserverpb.WatchProgressRequest.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.createRequest = $root.etcdserverpb.WatchCreateRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.createRequest);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.cancelRequest = $root.etcdserverpb.WatchCancelRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.cancelRequest);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.progressRequest = $root.etcdserverpb.WatchProgressRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.progressRequest);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -7999,17 +8407,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new WatchCreateRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a WatchCreateRequest.
-         * @implements IWatchCreateRequest
          * @constructor
          * @param {etcdserverpb.IWatchCreateRequest=} [properties] Properties to set
          */
-        function WatchCreateRequest(properties) {
+        const WatchCreateRequest = function (properties) {
             this.filters = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * WatchCreateRequest key.
@@ -8084,32 +8491,28 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        WatchCreateRequest.encode = function encode(message, writer, q) {
+        WatchCreateRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-            if (message.rangeEnd != null && Object.hasOwnProperty.call(message, "rangeEnd"))
+            if (message.rangeEnd != null && $Object.hasOwnProperty.call(message, "rangeEnd"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.rangeEnd);
-            if (message.startRevision != null && Object.hasOwnProperty.call(message, "startRevision"))
+            if (message.startRevision != null && $Object.hasOwnProperty.call(message, "startRevision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.startRevision);
-            if (message.progressNotify != null && Object.hasOwnProperty.call(message, "progressNotify"))
+            if (message.progressNotify != null && $Object.hasOwnProperty.call(message, "progressNotify"))
                 writer.uint32(/* id 4, wireType 0 =*/32).bool(message.progressNotify);
-            if (message.filters != null && message.filters.length) {
-                writer.uint32(/* id 5, wireType 2 =*/42).fork();
-                for (let i = 0; i < message.filters.length; ++i)
-                    writer.int32(message.filters[i]);
-                writer.ldelim();
-            }
-            if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
+            if (message.filters != null && message.filters.length)
+                writer.uint32(/* id 5, wireType 2 =*/42).int32s(message.filters);
+            if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv"))
                 writer.uint32(/* id 6, wireType 0 =*/48).bool(message.prevKv);
-            if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
+            if (message.watchId != null && $Object.hasOwnProperty.call(message, "watchId"))
                 writer.uint32(/* id 7, wireType 0 =*/56).int64(toLong(message.watchId));
-            if (message.fragment != null && Object.hasOwnProperty.call(message, "fragment"))
+            if (message.fragment != null && $Object.hasOwnProperty.call(message, "fragment"))
                 writer.uint32(/* id 8, wireType 0 =*/64).bool(message.fragment);
             return writer;
         };
@@ -8125,84 +8528,98 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        WatchCreateRequest.decode = function decode(reader, length, error, long) {
+        WatchCreateRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.WatchCreateRequest();
+            message = _target || new $root.etcdserverpb.WatchCreateRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.rangeEnd = reader.bytes();
-                        break;
-                    }
-                case 3: {
-                        message.startRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.progressNotify = reader.bool();
-                        break;
-                    }
-                case 5: {
-                        if (!(message.filters && message.filters.length))
-                            message.filters = [];
-                        if ((tag & 7) === 2) {
-                            let end2 = reader.uint32() + reader.pos;
-                            if (end2 > reader.len)
-                                throw RangeError("index out of range");
-                            reader.len = end2;
-                            while (reader.pos < end2)
-                                message.filters.push(reader.int32());
-                            if (reader.pos !== end2)
-                                throw RangeError("index out of range");
-                            reader.len = end;
-                        } else
-                            message.filters.push(reader.int32());
-                        break;
-                    }
-                case 6: {
-                        message.prevKv = reader.bool();
-                        break;
-                    }
-                case 7: {
-                        message.watchId = readInt64(reader);
-                        break;
-                    }
-                case 8: {
-                        message.fragment = reader.bool();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.rangeEnd = reader.bytes();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.startRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.progressNotify = reader.bool();
+                        continue;
+                    }
+                case 5: {
+                        if (wireType === 2) {
+                            if (!(message.filters && message.filters.length))
+                                message.filters = [];
+                            reader.int32s(message.filters);
+                            continue;
+                        }
+                        if (wireType !== 0)
+                            break;
+                        if (!(message.filters && message.filters.length))
+                            message.filters = [];
+                        message.filters.push(reader.int32());
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.prevKv = reader.bool();
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 0)
+                            break;
+                        message.watchId = readInt64(reader);
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 0)
+                            break;
+                        message.fragment = reader.bool();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8214,7 +8631,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {number} NODELETE=1 NODELETE value
          */
         WatchCreateRequest.FilterType = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "NOPUT"] = 0;
             values[valuesById[1] = "NODELETE"] = 1;
             return values;
@@ -8236,16 +8653,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new WatchCancelRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a WatchCancelRequest.
-         * @implements IWatchCancelRequest
          * @constructor
          * @param {etcdserverpb.IWatchCancelRequest=} [properties] Properties to set
          */
-        function WatchCancelRequest(properties) {
+        const WatchCancelRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * WatchCancelRequest watchId.
@@ -8264,14 +8680,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        WatchCancelRequest.encode = function encode(message, writer, q) {
+        WatchCancelRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.watchId != null && $Object.hasOwnProperty.call(message, "watchId"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int64(toLong(message.watchId));
             return writer;
         };
@@ -8287,43 +8703,48 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        WatchCancelRequest.decode = function decode(reader, length, error, long) {
+        WatchCancelRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.WatchCancelRequest();
+            message = _target || new $root.etcdserverpb.WatchCancelRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.watchId = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.watchId = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8342,16 +8763,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new WatchProgressRequest.
          * @memberof etcdserverpb
          * @classdesc Represents a WatchProgressRequest.
-         * @implements IWatchProgressRequest
          * @constructor
          * @param {etcdserverpb.IWatchProgressRequest=} [properties] Properties to set
          */
-        function WatchProgressRequest(properties) {
+        const WatchProgressRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Encodes the specified WatchProgressRequest message. Does not implicitly {@link etcdserverpb.WatchProgressRequest.verify|verify} messages.
@@ -8362,13 +8782,13 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        WatchProgressRequest.encode = function encode(message, writer, q) {
+        WatchProgressRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
             return writer;
         };
 
@@ -8383,39 +8803,39 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        WatchProgressRequest.decode = function decode(reader, length, error, long) {
+        WatchProgressRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.WatchProgressRequest();
+            message = _target || new $root.etcdserverpb.WatchProgressRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                reader.skipType(tag & 7, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8442,17 +8862,16 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * Constructs a new WatchResponse.
          * @memberof etcdserverpb
          * @classdesc Represents a WatchResponse.
-         * @implements IWatchResponse
          * @constructor
          * @param {etcdserverpb.IWatchResponse=} [properties] Properties to set
          */
-        function WatchResponse(properties) {
+        const WatchResponse = function (properties) {
             this.events = [];
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * WatchResponse header.
@@ -8527,30 +8946,30 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        WatchResponse.encode = function encode(message, writer, q) {
+        WatchResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.watchId != null && Object.hasOwnProperty.call(message, "watchId"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.watchId != null && $Object.hasOwnProperty.call(message, "watchId"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.watchId));
-            if (message.created != null && Object.hasOwnProperty.call(message, "created"))
+            if (message.created != null && $Object.hasOwnProperty.call(message, "created"))
                 writer.uint32(/* id 3, wireType 0 =*/24).bool(message.created);
-            if (message.canceled != null && Object.hasOwnProperty.call(message, "canceled"))
+            if (message.canceled != null && $Object.hasOwnProperty.call(message, "canceled"))
                 writer.uint32(/* id 4, wireType 0 =*/32).bool(message.canceled);
-            if (message.compactRevision != null && Object.hasOwnProperty.call(message, "compactRevision"))
+            if (message.compactRevision != null && $Object.hasOwnProperty.call(message, "compactRevision"))
                 writer.uint32(/* id 5, wireType 0 =*/40).int64(message.compactRevision);
-            if (message.cancelReason != null && Object.hasOwnProperty.call(message, "cancelReason"))
+            if (message.cancelReason != null && $Object.hasOwnProperty.call(message, "cancelReason"))
                 writer.uint32(/* id 6, wireType 2 =*/50).string(message.cancelReason);
-            if (message.fragment != null && Object.hasOwnProperty.call(message, "fragment"))
+            if (message.fragment != null && $Object.hasOwnProperty.call(message, "fragment"))
                 writer.uint32(/* id 7, wireType 0 =*/56).bool(message.fragment);
             if (message.events != null && message.events.length)
                 for (let i = 0; i < message.events.length; ++i)
-                    $root.mvccpb.Event.encode(message.events[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                    $root.mvccpb.Event.encode(message.events[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -8565,73 +8984,92 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        WatchResponse.decode = function decode(reader, length, error, long) {
+        WatchResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.etcdserverpb.WatchResponse();
+            message = _target || new $root.etcdserverpb.WatchResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.watchId = readInt64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.created = reader.bool();
-                        break;
-                    }
-                case 4: {
-                        message.canceled = reader.bool();
-                        break;
-                    }
-                case 5: {
-                        message.compactRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 6: {
-                        message.cancelReason = reader.string();
-                        break;
-                    }
-                case 7: {
-                        message.fragment = reader.bool();
-                        break;
-                    }
-                case 11: {
-                        if (!(message.events && message.events.length))
-                            message.events = [];
-                        message.events.push($root.mvccpb.Event.decode(reader, reader.uint32(), undefined, long + 1));
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.watchId = readInt64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.created = reader.bool();
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.canceled = reader.bool();
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.compactRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.cancelReason = reader.stringVerify();
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 0)
+                            break;
+                        message.fragment = reader.bool();
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.events && message.events.length))
+                            message.events = [];
+                        message.events.push($root.mvccpb.Event.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8668,16 +9106,15 @@ export const mvccpb = $root.mvccpb = (() => {
          * Constructs a new KeyValue.
          * @memberof mvccpb
          * @classdesc Represents a KeyValue.
-         * @implements IKeyValue
          * @constructor
          * @param {mvccpb.IKeyValue=} [properties] Properties to set
          */
-        function KeyValue(properties) {
+        const KeyValue = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * KeyValue key.
@@ -8736,24 +9173,24 @@ export const mvccpb = $root.mvccpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        KeyValue.encode = function encode(message, writer, q) {
+        KeyValue.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-            if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
+            if (message.createRevision != null && $Object.hasOwnProperty.call(message, "createRevision"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(message.createRevision);
-            if (message.modRevision != null && Object.hasOwnProperty.call(message, "modRevision"))
+            if (message.modRevision != null && $Object.hasOwnProperty.call(message, "modRevision"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.modRevision);
-            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(message.version);
-            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.value);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 6, wireType 0 =*/48).int64(toLong(message.lease));
             return writer;
         };
@@ -8769,63 +9206,78 @@ export const mvccpb = $root.mvccpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        KeyValue.decode = function decode(reader, length, error, long) {
+        KeyValue.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.mvccpb.KeyValue();
+            message = _target || new $root.mvccpb.KeyValue();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.createRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 3: {
-                        message.modRevision = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.version = Number(readInt64(reader));
-                        break;
-                    }
-                case 5: {
-                        message.value = reader.bytes();
-                        break;
-                    }
-                case 6: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.createRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.modRevision = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.version = Number(readInt64(reader));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = reader.bytes();
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8847,16 +9299,15 @@ export const mvccpb = $root.mvccpb = (() => {
          * Constructs a new Event.
          * @memberof mvccpb
          * @classdesc Represents an Event.
-         * @implements IEvent
          * @constructor
          * @param {mvccpb.IEvent=} [properties] Properties to set
          */
-        function Event(properties) {
+        const Event = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * Event type.
@@ -8891,19 +9342,19 @@ export const mvccpb = $root.mvccpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        Event.encode = function encode(message, writer, q) {
+        Event.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.type != null && Object.hasOwnProperty.call(message, "type"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.type != null && $Object.hasOwnProperty.call(message, "type"))
                 writer.uint32(/* id 1, wireType 0 =*/8).int32(message.type);
-            if (message.kv != null && Object.hasOwnProperty.call(message, "kv"))
-                $root.mvccpb.KeyValue.encode(message.kv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
-            if (message.prevKv != null && Object.hasOwnProperty.call(message, "prevKv"))
-                $root.mvccpb.KeyValue.encode(message.prevKv, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+            if (message.kv != null && $Object.hasOwnProperty.call(message, "kv"))
+                $root.mvccpb.KeyValue.encode(message.kv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+            if (message.prevKv != null && $Object.hasOwnProperty.call(message, "prevKv"))
+                $root.mvccpb.KeyValue.encode(message.prevKv, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -8918,51 +9369,60 @@ export const mvccpb = $root.mvccpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        Event.decode = function decode(reader, length, error, long) {
+        Event.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
-            let end, message;
-            if (length === undefined)
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.mvccpb.Event();
+            message = _target || new $root.mvccpb.Event();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.type = reader.int32();
-                        break;
-                    }
-                case 2: {
-                        message.kv = $root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 3: {
-                        message.prevKv = $root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        message.type = reader.int32();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.kv = $root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1, message.kv);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.prevKv = $root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1, message.prevKv);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -8974,7 +9434,7 @@ export const mvccpb = $root.mvccpb = (() => {
          * @property {number} DELETE=1 DELETE value
          */
         Event.EventType = (function() {
-            const valuesById = {}, values = Object.create(valuesById);
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
             values[valuesById[0] = "PUT"] = 0;
             values[valuesById[1] = "DELETE"] = 1;
             return values;
@@ -9011,16 +9471,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new LeaderKey.
          * @memberof v3electionpb
          * @classdesc Represents a LeaderKey.
-         * @implements ILeaderKey
          * @constructor
          * @param {v3electionpb.ILeaderKey=} [properties] Properties to set
          */
-        function LeaderKey(properties) {
+        const LeaderKey = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaderKey name.
@@ -9063,20 +9522,20 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaderKey.encode = function encode(message, writer, q) {
+        LeaderKey.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.key);
-            if (message.rev != null && Object.hasOwnProperty.call(message, "rev"))
+            if (message.rev != null && $Object.hasOwnProperty.call(message, "rev"))
                 writer.uint32(/* id 3, wireType 0 =*/24).int64(message.rev);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 4, wireType 0 =*/32).int64(toLong(message.lease));
             return writer;
         };
@@ -9092,55 +9551,66 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaderKey.decode = function decode(reader, length, error, long) {
+        LeaderKey.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.LeaderKey();
+            message = _target || new $root.v3electionpb.LeaderKey();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                case 3: {
-                        message.rev = Number(readInt64(reader));
-                        break;
-                    }
-                case 4: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.rev = Number(readInt64(reader));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9162,16 +9632,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new CampaignRequest.
          * @memberof v3electionpb
          * @classdesc Represents a CampaignRequest.
-         * @implements ICampaignRequest
          * @constructor
          * @param {v3electionpb.ICampaignRequest=} [properties] Properties to set
          */
-        function CampaignRequest(properties) {
+        const CampaignRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * CampaignRequest name.
@@ -9206,18 +9675,18 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        CampaignRequest.encode = function encode(message, writer, q) {
+        CampaignRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.lease));
-            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.value);
             return writer;
         };
@@ -9233,51 +9702,60 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        CampaignRequest.decode = function decode(reader, length, error, long) {
+        CampaignRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.CampaignRequest();
+            message = _target || new $root.v3electionpb.CampaignRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                case 3: {
-                        message.value = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9298,16 +9776,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new CampaignResponse.
          * @memberof v3electionpb
          * @classdesc Represents a CampaignResponse.
-         * @implements ICampaignResponse
          * @constructor
          * @param {v3electionpb.ICampaignResponse=} [properties] Properties to set
          */
-        function CampaignResponse(properties) {
+        const CampaignResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * CampaignResponse header.
@@ -9334,17 +9811,17 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        CampaignResponse.encode = function encode(message, writer, q) {
+        CampaignResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
-                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -9359,47 +9836,54 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        CampaignResponse.decode = function decode(reader, length, error, long) {
+        CampaignResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.CampaignResponse();
+            message = _target || new $root.v3electionpb.CampaignResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.size(), $undefined, _depth + 1, message.leader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9420,16 +9904,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new ProclaimRequest.
          * @memberof v3electionpb
          * @classdesc Represents a ProclaimRequest.
-         * @implements IProclaimRequest
          * @constructor
          * @param {v3electionpb.IProclaimRequest=} [properties] Properties to set
          */
-        function ProclaimRequest(properties) {
+        const ProclaimRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ProclaimRequest leader.
@@ -9456,16 +9939,16 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ProclaimRequest.encode = function encode(message, writer, q) {
+        ProclaimRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
-                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
             return writer;
         };
@@ -9481,47 +9964,54 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ProclaimRequest.decode = function decode(reader, length, error, long) {
+        ProclaimRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.ProclaimRequest();
+            message = _target || new $root.v3electionpb.ProclaimRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.value = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.size(), $undefined, _depth + 1, message.leader);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9541,16 +10031,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new ProclaimResponse.
          * @memberof v3electionpb
          * @classdesc Represents a ProclaimResponse.
-         * @implements IProclaimResponse
          * @constructor
          * @param {v3electionpb.IProclaimResponse=} [properties] Properties to set
          */
-        function ProclaimResponse(properties) {
+        const ProclaimResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ProclaimResponse header.
@@ -9569,15 +10058,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ProclaimResponse.encode = function encode(message, writer, q) {
+        ProclaimResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -9592,43 +10081,48 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ProclaimResponse.decode = function decode(reader, length, error, long) {
+        ProclaimResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.ProclaimResponse();
+            message = _target || new $root.v3electionpb.ProclaimResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9648,16 +10142,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new LeaderRequest.
          * @memberof v3electionpb
          * @classdesc Represents a LeaderRequest.
-         * @implements ILeaderRequest
          * @constructor
          * @param {v3electionpb.ILeaderRequest=} [properties] Properties to set
          */
-        function LeaderRequest(properties) {
+        const LeaderRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaderRequest name.
@@ -9676,14 +10169,14 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaderRequest.encode = function encode(message, writer, q) {
+        LeaderRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
             return writer;
         };
@@ -9699,43 +10192,48 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaderRequest.decode = function decode(reader, length, error, long) {
+        LeaderRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.LeaderRequest();
+            message = _target || new $root.v3electionpb.LeaderRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9756,16 +10254,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new LeaderResponse.
          * @memberof v3electionpb
          * @classdesc Represents a LeaderResponse.
-         * @implements ILeaderResponse
          * @constructor
          * @param {v3electionpb.ILeaderResponse=} [properties] Properties to set
          */
-        function LeaderResponse(properties) {
+        const LeaderResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LeaderResponse header.
@@ -9792,17 +10289,17 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LeaderResponse.encode = function encode(message, writer, q) {
+        LeaderResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.kv != null && Object.hasOwnProperty.call(message, "kv"))
-                $root.mvccpb.KeyValue.encode(message.kv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.kv != null && $Object.hasOwnProperty.call(message, "kv"))
+                $root.mvccpb.KeyValue.encode(message.kv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -9817,47 +10314,54 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LeaderResponse.decode = function decode(reader, length, error, long) {
+        LeaderResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.LeaderResponse();
+            message = _target || new $root.v3electionpb.LeaderResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.kv = $root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.kv = $root.mvccpb.KeyValue.decode(reader, reader.size(), $undefined, _depth + 1, message.kv);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9877,16 +10381,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new ResignRequest.
          * @memberof v3electionpb
          * @classdesc Represents a ResignRequest.
-         * @implements IResignRequest
          * @constructor
          * @param {v3electionpb.IResignRequest=} [properties] Properties to set
          */
-        function ResignRequest(properties) {
+        const ResignRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ResignRequest leader.
@@ -9905,15 +10408,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ResignRequest.encode = function encode(message, writer, q) {
+        ResignRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
-                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -9928,43 +10431,48 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ResignRequest.decode = function decode(reader, length, error, long) {
+        ResignRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.ResignRequest();
+            message = _target || new $root.v3electionpb.ResignRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.size(), $undefined, _depth + 1, message.leader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -9984,16 +10492,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * Constructs a new ResignResponse.
          * @memberof v3electionpb
          * @classdesc Represents a ResignResponse.
-         * @implements IResignResponse
          * @constructor
          * @param {v3electionpb.IResignResponse=} [properties] Properties to set
          */
-        function ResignResponse(properties) {
+        const ResignResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * ResignResponse header.
@@ -10012,15 +10519,15 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        ResignResponse.encode = function encode(message, writer, q) {
+        ResignResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -10035,43 +10542,48 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        ResignResponse.decode = function decode(reader, length, error, long) {
+        ResignResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3electionpb.ResignResponse();
+            message = _target || new $root.v3electionpb.ResignResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -10104,16 +10616,15 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * Constructs a new LockRequest.
          * @memberof v3lockpb
          * @classdesc Represents a LockRequest.
-         * @implements ILockRequest
          * @constructor
          * @param {v3lockpb.ILockRequest=} [properties] Properties to set
          */
-        function LockRequest(properties) {
+        const LockRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LockRequest name.
@@ -10140,16 +10651,16 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LockRequest.encode = function encode(message, writer, q) {
+        LockRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
-            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+            if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                 writer.uint32(/* id 2, wireType 0 =*/16).int64(toLong(message.lease));
             return writer;
         };
@@ -10165,47 +10676,54 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LockRequest.decode = function decode(reader, length, error, long) {
+        LockRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3lockpb.LockRequest();
+            message = _target || new $root.v3lockpb.LockRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.name = reader.bytes();
-                        break;
-                    }
-                case 2: {
-                        message.lease = readInt64(reader);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.name = reader.bytes();
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.lease = readInt64(reader);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -10226,16 +10744,15 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * Constructs a new LockResponse.
          * @memberof v3lockpb
          * @classdesc Represents a LockResponse.
-         * @implements ILockResponse
          * @constructor
          * @param {v3lockpb.ILockResponse=} [properties] Properties to set
          */
-        function LockResponse(properties) {
+        const LockResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * LockResponse header.
@@ -10262,16 +10779,16 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        LockResponse.encode = function encode(message, writer, q) {
+        LockResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.key);
             return writer;
         };
@@ -10287,47 +10804,54 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        LockResponse.decode = function decode(reader, length, error, long) {
+        LockResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3lockpb.LockResponse();
+            message = _target || new $root.v3lockpb.LockResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                case 2: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -10347,16 +10871,15 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * Constructs a new UnlockRequest.
          * @memberof v3lockpb
          * @classdesc Represents an UnlockRequest.
-         * @implements IUnlockRequest
          * @constructor
          * @param {v3lockpb.IUnlockRequest=} [properties] Properties to set
          */
-        function UnlockRequest(properties) {
+        const UnlockRequest = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * UnlockRequest key.
@@ -10375,14 +10898,14 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        UnlockRequest.encode = function encode(message, writer, q) {
+        UnlockRequest.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
                 writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
             return writer;
         };
@@ -10398,43 +10921,48 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        UnlockRequest.decode = function decode(reader, length, error, long) {
+        UnlockRequest.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3lockpb.UnlockRequest();
+            message = _target || new $root.v3lockpb.UnlockRequest();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.key = reader.bytes();
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.key = reader.bytes();
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -10454,16 +10982,15 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * Constructs a new UnlockResponse.
          * @memberof v3lockpb
          * @classdesc Represents an UnlockResponse.
-         * @implements IUnlockResponse
          * @constructor
          * @param {v3lockpb.IUnlockResponse=} [properties] Properties to set
          */
-        function UnlockResponse(properties) {
+        const UnlockResponse = function (properties) {
             if (properties)
-                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        }
+        };
 
         /**
          * UnlockResponse header.
@@ -10482,15 +11009,15 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @param {$protobuf.Writer} [writer] Writer to encode to
          * @returns {$protobuf.Writer} Writer
          */
-        UnlockResponse.encode = function encode(message, writer, q) {
+        UnlockResponse.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
-            if (q === undefined)
-                q = 0;
-            if (q > $util.recursionLimit)
-                throw Error("max depth exceeded");
-            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
-                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
             return writer;
         };
 
@@ -10505,43 +11032,48 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        UnlockResponse.decode = function decode(reader, length, error, long) {
+        UnlockResponse.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
-            if (long === undefined)
-                long = 0;
-            if (long > $Reader.recursionLimit)
-                throw Error("maximum nesting depth exceeded");
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
             let end, message;
-            if (length === undefined)
+            if (length === $undefined)
                 end = reader.len;
             else {
                 end = reader.pos + length;
                 if (end > reader.len)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 length = reader.len;
                 reader.len = end;
             }
-            message = new $root.v3lockpb.UnlockResponse();
+            message = _target || new $root.v3lockpb.UnlockResponse();
             while (reader.pos < end) {
-                let tag = reader.uint32();
-                if (tag === error)
-                    break;
-                switch (tag >>> 3) {
-                case 1: {
-                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
-                        break;
-                    }
-                default:
-                    reader.skipType(tag & 7, long);
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
                     break;
                 }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.size(), $undefined, _depth + 1, message.header);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
             }
-            if (length !== undefined) {
+            if (length !== $undefined) {
                 if (reader.pos !== end)
-                    throw RangeError("index out of range");
+                    throw $RangeError("index out of range");
                 reader.len = length;
             }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
             return message;
         };
 
@@ -10551,4 +11083,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
     return v3lockpb;
 })();
 
-export { $root as default };
+export {
+  $root as default
+};

@@ -1,11 +1,16 @@
 // Generated from proto/ by `npm run gen`. Do not edit.
 import * as $protobuf from "protobufjs";
+
 /** Namespace api. */
 export namespace api {
 
     /** Consistency enum. */
     enum Consistency {
+
+        /** CONSISTENCY_LINEARIZABLE value */
         CONSISTENCY_LINEARIZABLE = 0,
+
+        /** CONSISTENCY_STALE value */
         CONSISTENCY_STALE = 1
     }
 
@@ -23,7 +28,7 @@ export namespace api {
     }
 
     /** Represents a RequestId. */
-    class RequestId implements IRequestId {
+    class RequestId {
 
         /**
          * Constructs a new RequestId.
@@ -32,20 +37,20 @@ export namespace api {
         constructor(properties?: api.IRequestId);
 
         /** RequestId client. */
-        public client: string;
+        client: string;
 
         /** RequestId sequence. */
-        public sequence: number;
+        sequence: number;
 
         /** RequestId firstOpen. */
-        public firstOpen: number;
+        firstOpen: number;
 
         /**
          * Creates a new RequestId instance using the specified properties.
          * @param [properties] Properties to set
          * @returns RequestId instance
          */
-        public static create(properties?: api.IRequestId): api.RequestId;
+        static create(properties?: api.IRequestId): api.RequestId;
 
         /**
          * Encodes the specified RequestId message. Does not implicitly {@link api.RequestId.verify|verify} messages.
@@ -53,7 +58,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IRequestId, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IRequestId, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a RequestId message from the specified reader or buffer.
@@ -63,7 +68,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.RequestId;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.RequestId;
     }
 
     /** Properties of a Condition. */
@@ -83,10 +88,13 @@ export namespace api {
 
         /** Condition empty */
         empty?: (boolean|null);
+
+        /** Condition kind */
+        kind?: ("absent"|"revision"|"value"|"exists"|"empty");
     }
 
     /** Represents a Condition. */
-    class Condition implements ICondition {
+    class Condition {
 
         /**
          * Constructs a new Condition.
@@ -95,29 +103,29 @@ export namespace api {
         constructor(properties?: api.ICondition);
 
         /** Condition absent. */
-        public absent?: (boolean|null);
+        absent?: (boolean|null);
 
         /** Condition revision. */
-        public revision?: (number|null);
+        revision?: (number|null);
 
         /** Condition value. */
-        public value?: (Uint8Array|null);
+        value?: (Uint8Array|null);
 
         /** Condition exists. */
-        public exists?: (boolean|null);
+        exists?: (boolean|null);
 
         /** Condition empty. */
-        public empty?: (boolean|null);
+        empty?: (boolean|null);
 
         /** Condition kind. */
-        public kind?: ("absent"|"revision"|"value"|"exists"|"empty");
+        kind?: ("absent"|"revision"|"value"|"exists"|"empty");
 
         /**
          * Creates a new Condition instance using the specified properties.
          * @param [properties] Properties to set
          * @returns Condition instance
          */
-        public static create(properties?: api.ICondition): api.Condition;
+        static create(properties?: api.ICondition): api.Condition;
 
         /**
          * Encodes the specified Condition message. Does not implicitly {@link api.Condition.verify|verify} messages.
@@ -125,7 +133,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ICondition, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.ICondition, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Condition message from the specified reader or buffer.
@@ -135,7 +143,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Condition;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Condition;
     }
 
     /** Properties of an Author. */
@@ -155,7 +163,7 @@ export namespace api {
     }
 
     /** Represents an Author. */
-    class Author implements IAuthor {
+    class Author {
 
         /**
          * Constructs a new Author.
@@ -164,23 +172,23 @@ export namespace api {
         constructor(properties?: api.IAuthor);
 
         /** Author user. */
-        public user: string;
+        user: string;
 
         /** Author timeMs. */
-        public timeMs: number;
+        timeMs: number;
 
         /** Author note. */
-        public note: string;
+        note: string;
 
         /** Author changeset. */
-        public changeset: string;
+        changeset: string;
 
         /**
          * Creates a new Author instance using the specified properties.
          * @param [properties] Properties to set
          * @returns Author instance
          */
-        public static create(properties?: api.IAuthor): api.Author;
+        static create(properties?: api.IAuthor): api.Author;
 
         /**
          * Encodes the specified Author message. Does not implicitly {@link api.Author.verify|verify} messages.
@@ -188,7 +196,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IAuthor, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IAuthor, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Author message from the specified reader or buffer.
@@ -198,7 +206,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Author;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Author;
     }
 
     /** Properties of an Item. */
@@ -239,7 +247,7 @@ export namespace api {
     }
 
     /** Represents an Item. */
-    class Item implements IItem {
+    class Item {
 
         /**
          * Constructs a new Item.
@@ -248,44 +256,44 @@ export namespace api {
         constructor(properties?: api.IItem);
 
         /** Item key. */
-        public key: string;
+        key: string;
 
         /** Item value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /** Item createRevision. */
-        public createRevision: number;
+        createRevision: number;
 
         /** Item modRevision. */
-        public modRevision: number;
+        modRevision: number;
 
         /** Item version. */
-        public version: number;
+        version: number;
 
         /** Item expiresAtMs. */
-        public expiresAtMs?: (number|null);
+        expiresAtMs?: (number|null);
 
         /** Item leaseId. */
-        public leaseId: number;
+        leaseId: number;
 
         /** Item rawKey. */
-        public rawKey?: (Uint8Array|null);
+        rawKey?: (Uint8Array|null);
 
         /** Item remainingMs. */
-        public remainingMs?: (number|null);
+        remainingMs?: (number|null);
 
         /** Item valueBytes. */
-        public valueBytes?: (number|null);
+        valueBytes?: (number|null);
 
         /** Item author. */
-        public author?: (api.IAuthor|null);
+        author?: (api.IAuthor|null);
 
         /**
          * Creates a new Item instance using the specified properties.
          * @param [properties] Properties to set
          * @returns Item instance
          */
-        public static create(properties?: api.IItem): api.Item;
+        static create(properties?: api.IItem): api.Item;
 
         /**
          * Encodes the specified Item message. Does not implicitly {@link api.Item.verify|verify} messages.
@@ -293,7 +301,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IItem, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes an Item message from the specified reader or buffer.
@@ -303,7 +311,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Item;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Item;
     }
 
     /** Properties of a GetRequest. */
@@ -326,7 +334,7 @@ export namespace api {
     }
 
     /** Represents a GetRequest. */
-    class GetRequest implements IGetRequest {
+    class GetRequest {
 
         /**
          * Constructs a new GetRequest.
@@ -335,26 +343,26 @@ export namespace api {
         constructor(properties?: api.IGetRequest);
 
         /** GetRequest key. */
-        public key: string;
+        key: string;
 
         /** GetRequest consistency. */
-        public consistency: api.Consistency;
+        consistency: api.Consistency;
 
         /** GetRequest maxLagMs. */
-        public maxLagMs: number;
+        maxLagMs: number;
 
         /** GetRequest revision. */
-        public revision: number;
+        revision: number;
 
         /** GetRequest kept. */
-        public kept: boolean;
+        kept: boolean;
 
         /**
          * Creates a new GetRequest instance using the specified properties.
          * @param [properties] Properties to set
          * @returns GetRequest instance
          */
-        public static create(properties?: api.IGetRequest): api.GetRequest;
+        static create(properties?: api.IGetRequest): api.GetRequest;
 
         /**
          * Encodes the specified GetRequest message. Does not implicitly {@link api.GetRequest.verify|verify} messages.
@@ -362,7 +370,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IGetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetRequest message from the specified reader or buffer.
@@ -372,7 +380,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetRequest;
     }
 
     /** Properties of a ListRequest. */
@@ -386,7 +394,7 @@ export namespace api {
     }
 
     /** Represents a ListRequest. */
-    class ListRequest implements IListRequest {
+    class ListRequest {
 
         /**
          * Constructs a new ListRequest.
@@ -395,17 +403,17 @@ export namespace api {
         constructor(properties?: api.IListRequest);
 
         /** ListRequest consistency. */
-        public consistency: api.Consistency;
+        consistency: api.Consistency;
 
         /** ListRequest maxLagMs. */
-        public maxLagMs: number;
+        maxLagMs: number;
 
         /**
          * Creates a new ListRequest instance using the specified properties.
          * @param [properties] Properties to set
          * @returns ListRequest instance
          */
-        public static create(properties?: api.IListRequest): api.ListRequest;
+        static create(properties?: api.IListRequest): api.ListRequest;
 
         /**
          * Encodes the specified ListRequest message. Does not implicitly {@link api.ListRequest.verify|verify} messages.
@@ -413,7 +421,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a ListRequest message from the specified reader or buffer.
@@ -423,7 +431,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.ListRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.ListRequest;
     }
 
     /** Properties of a GetResponse. */
@@ -464,7 +472,7 @@ export namespace api {
     }
 
     /** Represents a GetResponse. */
-    class GetResponse implements IGetResponse {
+    class GetResponse {
 
         /**
          * Constructs a new GetResponse.
@@ -473,44 +481,44 @@ export namespace api {
         constructor(properties?: api.IGetResponse);
 
         /** GetResponse key. */
-        public key: string;
+        key: string;
 
         /** GetResponse value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /** GetResponse createRevision. */
-        public createRevision: number;
+        createRevision: number;
 
         /** GetResponse modRevision. */
-        public modRevision: number;
+        modRevision: number;
 
         /** GetResponse version. */
-        public version: number;
+        version: number;
 
         /** GetResponse expiresAtMs. */
-        public expiresAtMs?: (number|null);
+        expiresAtMs?: (number|null);
 
         /** GetResponse leaseId. */
-        public leaseId: number;
+        leaseId: number;
 
         /** GetResponse remainingMs. */
-        public remainingMs?: (number|null);
+        remainingMs?: (number|null);
 
         /** GetResponse author. */
-        public author?: (api.IAuthor|null);
+        author?: (api.IAuthor|null);
 
         /** GetResponse ageMs. */
-        public ageMs?: (number|null);
+        ageMs?: (number|null);
 
         /** GetResponse revision. */
-        public revision: number;
+        revision: number;
 
         /**
          * Creates a new GetResponse instance using the specified properties.
          * @param [properties] Properties to set
          * @returns GetResponse instance
          */
-        public static create(properties?: api.IGetResponse): api.GetResponse;
+        static create(properties?: api.IGetResponse): api.GetResponse;
 
         /**
          * Encodes the specified GetResponse message. Does not implicitly {@link api.GetResponse.verify|verify} messages.
@@ -518,7 +526,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IGetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetResponse message from the specified reader or buffer.
@@ -528,7 +536,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetResponse;
     }
 
     /** Properties of a SetRequest. */
@@ -566,7 +574,7 @@ export namespace api {
     }
 
     /** Represents a SetRequest. */
-    class SetRequest implements ISetRequest {
+    class SetRequest {
 
         /**
          * Constructs a new SetRequest.
@@ -575,41 +583,41 @@ export namespace api {
         constructor(properties?: api.ISetRequest);
 
         /** SetRequest key. */
-        public key: string;
+        key: string;
 
         /** SetRequest value. */
-        public value: Uint8Array;
+        value: Uint8Array;
 
         /** SetRequest condition. */
-        public condition?: (api.ICondition|null);
+        condition?: (api.ICondition|null);
 
         /** SetRequest ttlMs. */
-        public ttlMs: number;
+        ttlMs: number;
 
         /** SetRequest keepTtl. */
-        public keepTtl: boolean;
+        keepTtl: boolean;
 
         /** SetRequest leaseId. */
-        public leaseId: number;
+        leaseId: number;
 
         /** SetRequest returnPrevious. */
-        public returnPrevious: boolean;
+        returnPrevious: boolean;
 
         /** SetRequest requestId. */
-        public requestId?: (api.IRequestId|null);
+        requestId?: (api.IRequestId|null);
 
         /** SetRequest note. */
-        public note: string;
+        note: string;
 
         /** SetRequest changeset. */
-        public changeset: string;
+        changeset: string;
 
         /**
          * Creates a new SetRequest instance using the specified properties.
          * @param [properties] Properties to set
          * @returns SetRequest instance
          */
-        public static create(properties?: api.ISetRequest): api.SetRequest;
+        static create(properties?: api.ISetRequest): api.SetRequest;
 
         /**
          * Encodes the specified SetRequest message. Does not implicitly {@link api.SetRequest.verify|verify} messages.
@@ -617,7 +625,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.ISetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SetRequest message from the specified reader or buffer.
@@ -627,7 +635,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.SetRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.SetRequest;
     }
 
     /** Properties of a SetResponse. */
@@ -650,7 +658,7 @@ export namespace api {
     }
 
     /** Represents a SetResponse. */
-    class SetResponse implements ISetResponse {
+    class SetResponse {
 
         /**
          * Constructs a new SetResponse.
@@ -659,26 +667,26 @@ export namespace api {
         constructor(properties?: api.ISetResponse);
 
         /** SetResponse ok. */
-        public ok: boolean;
+        ok: boolean;
 
         /** SetResponse revision. */
-        public revision: number;
+        revision: number;
 
         /** SetResponse created. */
-        public created: boolean;
+        created: boolean;
 
         /** SetResponse previous. */
-        public previous?: (api.IItem|null);
+        previous?: (api.IItem|null);
 
         /** SetResponse counter. */
-        public counter: string;
+        counter: string;
 
         /**
          * Creates a new SetResponse instance using the specified properties.
          * @param [properties] Properties to set
          * @returns SetResponse instance
          */
-        public static create(properties?: api.ISetResponse): api.SetResponse;
+        static create(properties?: api.ISetResponse): api.SetResponse;
 
         /**
          * Encodes the specified SetResponse message. Does not implicitly {@link api.SetResponse.verify|verify} messages.
@@ -686,7 +694,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.ISetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.ISetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a SetResponse message from the specified reader or buffer.
@@ -696,7 +704,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.SetResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.SetResponse;
     }
 
     /** Properties of a DeleteRequest. */
@@ -722,7 +730,7 @@ export namespace api {
     }
 
     /** Represents a DeleteRequest. */
-    class DeleteRequest implements IDeleteRequest {
+    class DeleteRequest {
 
         /**
          * Constructs a new DeleteRequest.
@@ -731,29 +739,29 @@ export namespace api {
         constructor(properties?: api.IDeleteRequest);
 
         /** DeleteRequest key. */
-        public key: string;
+        key: string;
 
         /** DeleteRequest condition. */
-        public condition?: (api.ICondition|null);
+        condition?: (api.ICondition|null);
 
         /** DeleteRequest returnPrevious. */
-        public returnPrevious: boolean;
+        returnPrevious: boolean;
 
         /** DeleteRequest requestId. */
-        public requestId?: (api.IRequestId|null);
+        requestId?: (api.IRequestId|null);
 
         /** DeleteRequest note. */
-        public note: string;
+        note: string;
 
         /** DeleteRequest changeset. */
-        public changeset: string;
+        changeset: string;
 
         /**
          * Creates a new DeleteRequest instance using the specified properties.
          * @param [properties] Properties to set
          * @returns DeleteRequest instance
          */
-        public static create(properties?: api.IDeleteRequest): api.DeleteRequest;
+        static create(properties?: api.IDeleteRequest): api.DeleteRequest;
 
         /**
          * Encodes the specified DeleteRequest message. Does not implicitly {@link api.DeleteRequest.verify|verify} messages.
@@ -761,7 +769,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IDeleteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteRequest message from the specified reader or buffer.
@@ -771,7 +779,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.DeleteRequest;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.DeleteRequest;
     }
 
     /** Properties of a DeleteResponse. */
@@ -791,7 +799,7 @@ export namespace api {
     }
 
     /** Represents a DeleteResponse. */
-    class DeleteResponse implements IDeleteResponse {
+    class DeleteResponse {
 
         /**
          * Constructs a new DeleteResponse.
@@ -800,23 +808,23 @@ export namespace api {
         constructor(properties?: api.IDeleteResponse);
 
         /** DeleteResponse ok. */
-        public ok: boolean;
+        ok: boolean;
 
         /** DeleteResponse revision. */
-        public revision: number;
+        revision: number;
 
         /** DeleteResponse deleted. */
-        public deleted: boolean;
+        deleted: boolean;
 
         /** DeleteResponse previous. */
-        public previous?: (api.IItem|null);
+        previous?: (api.IItem|null);
 
         /**
          * Creates a new DeleteResponse instance using the specified properties.
          * @param [properties] Properties to set
          * @returns DeleteResponse instance
          */
-        public static create(properties?: api.IDeleteResponse): api.DeleteResponse;
+        static create(properties?: api.IDeleteResponse): api.DeleteResponse;
 
         /**
          * Encodes the specified DeleteResponse message. Does not implicitly {@link api.DeleteResponse.verify|verify} messages.
@@ -824,7 +832,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IDeleteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IDeleteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a DeleteResponse message from the specified reader or buffer.
@@ -834,7 +842,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.DeleteResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.DeleteResponse;
     }
 
     /** Properties of a Server. */
@@ -851,7 +859,7 @@ export namespace api {
     }
 
     /** Represents a Server. */
-    class Server implements IServer {
+    class Server {
 
         /**
          * Constructs a new Server.
@@ -860,20 +868,20 @@ export namespace api {
         constructor(properties?: api.IServer);
 
         /** Server id. */
-        public id: string;
+        id: string;
 
         /** Server rpcAddr. */
-        public rpcAddr: string;
+        rpcAddr: string;
 
         /** Server isLeader. */
-        public isLeader: boolean;
+        isLeader: boolean;
 
         /**
          * Creates a new Server instance using the specified properties.
          * @param [properties] Properties to set
          * @returns Server instance
          */
-        public static create(properties?: api.IServer): api.Server;
+        static create(properties?: api.IServer): api.Server;
 
         /**
          * Encodes the specified Server message. Does not implicitly {@link api.Server.verify|verify} messages.
@@ -881,7 +889,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IServer, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IServer, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a Server message from the specified reader or buffer.
@@ -891,7 +899,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Server;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Server;
     }
 
     /** Properties of a GetServersResponse. */
@@ -905,7 +913,7 @@ export namespace api {
     }
 
     /** Represents a GetServersResponse. */
-    class GetServersResponse implements IGetServersResponse {
+    class GetServersResponse {
 
         /**
          * Constructs a new GetServersResponse.
@@ -914,17 +922,17 @@ export namespace api {
         constructor(properties?: api.IGetServersResponse);
 
         /** GetServersResponse servers. */
-        public servers: api.IServer[];
+        servers: api.IServer[];
 
         /** GetServersResponse clusterId. */
-        public clusterId: string;
+        clusterId: string;
 
         /**
          * Creates a new GetServersResponse instance using the specified properties.
          * @param [properties] Properties to set
          * @returns GetServersResponse instance
          */
-        public static create(properties?: api.IGetServersResponse): api.GetServersResponse;
+        static create(properties?: api.IGetServersResponse): api.GetServersResponse;
 
         /**
          * Encodes the specified GetServersResponse message. Does not implicitly {@link api.GetServersResponse.verify|verify} messages.
@@ -932,7 +940,7 @@ export namespace api {
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        public static encode(message: api.IGetServersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: api.IGetServersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
          * Decodes a GetServersResponse message from the specified reader or buffer.
@@ -942,7 +950,7 @@ export namespace api {
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetServersResponse;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.GetServersResponse;
     }
 }
 
@@ -966,7 +974,7 @@ export namespace mokv {
         }
 
         /** Represents a KeyRange. */
-        class KeyRange implements IKeyRange {
+        class KeyRange {
 
             /**
              * Constructs a new KeyRange.
@@ -975,20 +983,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeyRange);
 
             /** KeyRange prefix. */
-            public prefix: string;
+            prefix: string;
 
             /** KeyRange start. */
-            public start: string;
+            start: string;
 
             /** KeyRange end. */
-            public end: string;
+            end: string;
 
             /**
              * Creates a new KeyRange instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeyRange instance
              */
-            public static create(properties?: mokv.v1.IKeyRange): mokv.v1.KeyRange;
+            static create(properties?: mokv.v1.IKeyRange): mokv.v1.KeyRange;
 
             /**
              * Encodes the specified KeyRange message. Does not implicitly {@link mokv.v1.KeyRange.verify|verify} messages.
@@ -996,7 +1004,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyRange, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeyRange, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyRange message from the specified reader or buffer.
@@ -1006,7 +1014,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyRange;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyRange;
         }
 
         /** Properties of a RangeRequest. */
@@ -1062,7 +1070,7 @@ export namespace mokv {
         }
 
         /** Represents a RangeRequest. */
-        class RangeRequest implements IRangeRequest {
+        class RangeRequest {
 
             /**
              * Constructs a new RangeRequest.
@@ -1071,59 +1079,59 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRangeRequest);
 
             /** RangeRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /** RangeRequest limit. */
-            public limit: number;
+            limit: number;
 
             /** RangeRequest reverse. */
-            public reverse: boolean;
+            reverse: boolean;
 
             /** RangeRequest keysOnly. */
-            public keysOnly: boolean;
+            keysOnly: boolean;
 
             /** RangeRequest countOnly. */
-            public countOnly: boolean;
+            countOnly: boolean;
 
             /** RangeRequest delimiter. */
-            public delimiter: string;
+            delimiter: string;
 
             /** RangeRequest revision. */
-            public revision: number;
+            revision: number;
 
             /** RangeRequest consistency. */
-            public consistency: api.Consistency;
+            consistency: api.Consistency;
 
             /** RangeRequest maxLagMs. */
-            public maxLagMs: number;
+            maxLagMs: number;
 
             /** RangeRequest match. */
-            public match?: (string|null);
+            match?: (string|null);
 
             /** RangeRequest ignoreCase. */
-            public ignoreCase: boolean;
+            ignoreCase: boolean;
 
             /** RangeRequest valueContains. */
-            public valueContains: string;
+            valueContains: string;
 
             /** RangeRequest valueBytesMax. */
-            public valueBytesMax: number;
+            valueBytesMax: number;
 
             /** RangeRequest softDelimiter. */
-            public softDelimiter: string;
+            softDelimiter: string;
 
             /** RangeRequest authors. */
-            public authors: boolean;
+            authors: boolean;
 
             /** RangeRequest kept. */
-            public kept: boolean;
+            kept: boolean;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RangeRequest instance
              */
-            public static create(properties?: mokv.v1.IRangeRequest): mokv.v1.RangeRequest;
+            static create(properties?: mokv.v1.IRangeRequest): mokv.v1.RangeRequest;
 
             /**
              * Encodes the specified RangeRequest message. Does not implicitly {@link mokv.v1.RangeRequest.verify|verify} messages.
@@ -1131,7 +1139,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RangeRequest message from the specified reader or buffer.
@@ -1141,7 +1149,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RangeRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RangeRequest;
         }
 
         /** Properties of a RangeResponse. */
@@ -1179,7 +1187,7 @@ export namespace mokv {
         }
 
         /** Represents a RangeResponse. */
-        class RangeResponse implements IRangeResponse {
+        class RangeResponse {
 
             /**
              * Constructs a new RangeResponse.
@@ -1188,41 +1196,41 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRangeResponse);
 
             /** RangeResponse items. */
-            public items: api.IItem[];
+            items: api.IItem[];
 
             /** RangeResponse groups. */
-            public groups: mokv.v1.IKeyGroup[];
+            groups: mokv.v1.IKeyGroup[];
 
             /** RangeResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** RangeResponse count. */
-            public count: number;
+            count: number;
 
             /** RangeResponse more. */
-            public more: boolean;
+            more: boolean;
 
             /** RangeResponse ageMs. */
-            public ageMs?: (number|null);
+            ageMs?: (number|null);
 
             /** RangeResponse last. */
-            public last: boolean;
+            last: boolean;
 
             /** RangeResponse matched. */
-            public matched: boolean;
+            matched: boolean;
 
             /** RangeResponse valueMatched. */
-            public valueMatched: boolean;
+            valueMatched: boolean;
 
             /** RangeResponse restricted. */
-            public restricted?: (boolean|null);
+            restricted?: (boolean|null);
 
             /**
              * Creates a new RangeResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RangeResponse instance
              */
-            public static create(properties?: mokv.v1.IRangeResponse): mokv.v1.RangeResponse;
+            static create(properties?: mokv.v1.IRangeResponse): mokv.v1.RangeResponse;
 
             /**
              * Encodes the specified RangeResponse message. Does not implicitly {@link mokv.v1.RangeResponse.verify|verify} messages.
@@ -1230,7 +1238,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RangeResponse message from the specified reader or buffer.
@@ -1240,7 +1248,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RangeResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RangeResponse;
         }
 
         /** Properties of a KeyGroup. */
@@ -1254,7 +1262,7 @@ export namespace mokv {
         }
 
         /** Represents a KeyGroup. */
-        class KeyGroup implements IKeyGroup {
+        class KeyGroup {
 
             /**
              * Constructs a new KeyGroup.
@@ -1263,17 +1271,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeyGroup);
 
             /** KeyGroup prefix. */
-            public prefix: string;
+            prefix: string;
 
             /** KeyGroup keys. */
-            public keys: number;
+            keys: number;
 
             /**
              * Creates a new KeyGroup instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeyGroup instance
              */
-            public static create(properties?: mokv.v1.IKeyGroup): mokv.v1.KeyGroup;
+            static create(properties?: mokv.v1.IKeyGroup): mokv.v1.KeyGroup;
 
             /**
              * Encodes the specified KeyGroup message. Does not implicitly {@link mokv.v1.KeyGroup.verify|verify} messages.
@@ -1281,7 +1289,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyGroup, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeyGroup, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyGroup message from the specified reader or buffer.
@@ -1291,7 +1299,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyGroup;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyGroup;
         }
 
         /** Properties of a DeleteRangeRequest. */
@@ -1314,7 +1322,7 @@ export namespace mokv {
         }
 
         /** Represents a DeleteRangeRequest. */
-        class DeleteRangeRequest implements IDeleteRangeRequest {
+        class DeleteRangeRequest {
 
             /**
              * Constructs a new DeleteRangeRequest.
@@ -1323,26 +1331,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDeleteRangeRequest);
 
             /** DeleteRangeRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /** DeleteRangeRequest dryRun. */
-            public dryRun: boolean;
+            dryRun: boolean;
 
             /** DeleteRangeRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /** DeleteRangeRequest note. */
-            public note: string;
+            note: string;
 
             /** DeleteRangeRequest changeset. */
-            public changeset: string;
+            changeset: string;
 
             /**
              * Creates a new DeleteRangeRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DeleteRangeRequest instance
              */
-            public static create(properties?: mokv.v1.IDeleteRangeRequest): mokv.v1.DeleteRangeRequest;
+            static create(properties?: mokv.v1.IDeleteRangeRequest): mokv.v1.DeleteRangeRequest;
 
             /**
              * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link mokv.v1.DeleteRangeRequest.verify|verify} messages.
@@ -1350,7 +1358,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeRequest message from the specified reader or buffer.
@@ -1360,7 +1368,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeRequest;
         }
 
         /** Properties of a DeleteRangeResponse. */
@@ -1374,7 +1382,7 @@ export namespace mokv {
         }
 
         /** Represents a DeleteRangeResponse. */
-        class DeleteRangeResponse implements IDeleteRangeResponse {
+        class DeleteRangeResponse {
 
             /**
              * Constructs a new DeleteRangeResponse.
@@ -1383,17 +1391,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDeleteRangeResponse);
 
             /** DeleteRangeResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** DeleteRangeResponse deleted. */
-            public deleted: number;
+            deleted: number;
 
             /**
              * Creates a new DeleteRangeResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DeleteRangeResponse instance
              */
-            public static create(properties?: mokv.v1.IDeleteRangeResponse): mokv.v1.DeleteRangeResponse;
+            static create(properties?: mokv.v1.IDeleteRangeResponse): mokv.v1.DeleteRangeResponse;
 
             /**
              * Encodes the specified DeleteRangeResponse message. Does not implicitly {@link mokv.v1.DeleteRangeResponse.verify|verify} messages.
@@ -1401,7 +1409,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeResponse message from the specified reader or buffer.
@@ -1411,7 +1419,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeResponse;
         }
 
         /** Properties of a TouchRequest. */
@@ -1437,7 +1445,7 @@ export namespace mokv {
         }
 
         /** Represents a TouchRequest. */
-        class TouchRequest implements ITouchRequest {
+        class TouchRequest {
 
             /**
              * Constructs a new TouchRequest.
@@ -1446,29 +1454,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITouchRequest);
 
             /** TouchRequest key. */
-            public key: string;
+            key: string;
 
             /** TouchRequest ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** TouchRequest condition. */
-            public condition?: (api.ICondition|null);
+            condition?: (api.ICondition|null);
 
             /** TouchRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /** TouchRequest note. */
-            public note: string;
+            note: string;
 
             /** TouchRequest changeset. */
-            public changeset: string;
+            changeset: string;
 
             /**
              * Creates a new TouchRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TouchRequest instance
              */
-            public static create(properties?: mokv.v1.ITouchRequest): mokv.v1.TouchRequest;
+            static create(properties?: mokv.v1.ITouchRequest): mokv.v1.TouchRequest;
 
             /**
              * Encodes the specified TouchRequest message. Does not implicitly {@link mokv.v1.TouchRequest.verify|verify} messages.
@@ -1476,7 +1484,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITouchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchRequest message from the specified reader or buffer.
@@ -1486,7 +1494,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchRequest;
         }
 
         /** Properties of a TouchResponse. */
@@ -1503,7 +1511,7 @@ export namespace mokv {
         }
 
         /** Represents a TouchResponse. */
-        class TouchResponse implements ITouchResponse {
+        class TouchResponse {
 
             /**
              * Constructs a new TouchResponse.
@@ -1512,20 +1520,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITouchResponse);
 
             /** TouchResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** TouchResponse expiresAtMs. */
-            public expiresAtMs?: (number|null);
+            expiresAtMs?: (number|null);
 
             /** TouchResponse remainingMs. */
-            public remainingMs?: (number|null);
+            remainingMs?: (number|null);
 
             /**
              * Creates a new TouchResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TouchResponse instance
              */
-            public static create(properties?: mokv.v1.ITouchResponse): mokv.v1.TouchResponse;
+            static create(properties?: mokv.v1.ITouchResponse): mokv.v1.TouchResponse;
 
             /**
              * Encodes the specified TouchResponse message. Does not implicitly {@link mokv.v1.TouchResponse.verify|verify} messages.
@@ -1533,7 +1541,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITouchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchResponse message from the specified reader or buffer.
@@ -1543,7 +1551,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchResponse;
         }
 
         /** Properties of an IncrementRequest. */
@@ -1566,7 +1574,7 @@ export namespace mokv {
         }
 
         /** Represents an IncrementRequest. */
-        class IncrementRequest implements IIncrementRequest {
+        class IncrementRequest {
 
             /**
              * Constructs a new IncrementRequest.
@@ -1575,26 +1583,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IIncrementRequest);
 
             /** IncrementRequest key. */
-            public key: string;
+            key: string;
 
             /** IncrementRequest by. */
-            public by: string;
+            by: string;
 
             /** IncrementRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /** IncrementRequest note. */
-            public note: string;
+            note: string;
 
             /** IncrementRequest changeset. */
-            public changeset: string;
+            changeset: string;
 
             /**
              * Creates a new IncrementRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns IncrementRequest instance
              */
-            public static create(properties?: mokv.v1.IIncrementRequest): mokv.v1.IncrementRequest;
+            static create(properties?: mokv.v1.IIncrementRequest): mokv.v1.IncrementRequest;
 
             /**
              * Encodes the specified IncrementRequest message. Does not implicitly {@link mokv.v1.IncrementRequest.verify|verify} messages.
@@ -1602,7 +1610,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIncrementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IIncrementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IncrementRequest message from the specified reader or buffer.
@@ -1612,7 +1620,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IncrementRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IncrementRequest;
         }
 
         /** Properties of a Compare. */
@@ -1635,10 +1643,13 @@ export namespace mokv {
 
             /** Compare value */
             value?: (Uint8Array|null);
+
+            /** Compare target */
+            target?: ("modRevision"|"createRevision"|"version"|"value");
         }
 
         /** Represents a Compare. */
-        class Compare implements ICompare {
+        class Compare {
 
             /**
              * Constructs a new Compare.
@@ -1647,32 +1658,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICompare);
 
             /** Compare key. */
-            public key: string;
+            key: string;
 
             /** Compare relation. */
-            public relation: mokv.v1.Compare.Relation;
+            relation: mokv.v1.Compare.Relation;
 
             /** Compare modRevision. */
-            public modRevision?: (number|null);
+            modRevision?: (number|null);
 
             /** Compare createRevision. */
-            public createRevision?: (number|null);
+            createRevision?: (number|null);
 
             /** Compare version. */
-            public version?: (number|null);
+            version?: (number|null);
 
             /** Compare value. */
-            public value?: (Uint8Array|null);
+            value?: (Uint8Array|null);
 
             /** Compare target. */
-            public target?: ("modRevision"|"createRevision"|"version"|"value");
+            target?: ("modRevision"|"createRevision"|"version"|"value");
 
             /**
              * Creates a new Compare instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Compare instance
              */
-            public static create(properties?: mokv.v1.ICompare): mokv.v1.Compare;
+            static create(properties?: mokv.v1.ICompare): mokv.v1.Compare;
 
             /**
              * Encodes the specified Compare message. Does not implicitly {@link mokv.v1.Compare.verify|verify} messages.
@@ -1680,7 +1691,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Compare message from the specified reader or buffer.
@@ -1690,16 +1701,24 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Compare;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Compare;
         }
 
         namespace Compare {
 
             /** Relation enum. */
             enum Relation {
+
+                /** EQUAL value */
                 EQUAL = 0,
+
+                /** NOT_EQUAL value */
                 NOT_EQUAL = 1,
+
+                /** LESS value */
                 LESS = 2,
+
+                /** GREATER value */
                 GREATER = 3
             }
         }
@@ -1727,10 +1746,13 @@ export namespace mokv {
 
             /** Operation increment */
             increment?: (mokv.v1.IIncrementRequest|null);
+
+            /** Operation kind */
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");
         }
 
         /** Represents an Operation. */
-        class Operation implements IOperation {
+        class Operation {
 
             /**
              * Constructs a new Operation.
@@ -1739,35 +1761,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOperation);
 
             /** Operation get. */
-            public get?: (api.IGetRequest|null);
+            get?: (api.IGetRequest|null);
 
             /** Operation set. */
-            public set?: (api.ISetRequest|null);
+            set?: (api.ISetRequest|null);
 
             /** Operation delete. */
-            public delete?: (api.IDeleteRequest|null);
+            delete?: (api.IDeleteRequest|null);
 
             /** Operation deleteRange. */
-            public deleteRange?: (mokv.v1.IDeleteRangeRequest|null);
+            deleteRange?: (mokv.v1.IDeleteRangeRequest|null);
 
             /** Operation touch. */
-            public touch?: (mokv.v1.ITouchRequest|null);
+            touch?: (mokv.v1.ITouchRequest|null);
 
             /** Operation txn. */
-            public txn?: (mokv.v1.ITxnRequest|null);
+            txn?: (mokv.v1.ITxnRequest|null);
 
             /** Operation increment. */
-            public increment?: (mokv.v1.IIncrementRequest|null);
+            increment?: (mokv.v1.IIncrementRequest|null);
 
             /** Operation kind. */
-            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");
 
             /**
              * Creates a new Operation instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Operation instance
              */
-            public static create(properties?: mokv.v1.IOperation): mokv.v1.Operation;
+            static create(properties?: mokv.v1.IOperation): mokv.v1.Operation;
 
             /**
              * Encodes the specified Operation message. Does not implicitly {@link mokv.v1.Operation.verify|verify} messages.
@@ -1775,7 +1797,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Operation message from the specified reader or buffer.
@@ -1785,7 +1807,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Operation;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Operation;
         }
 
         /** Properties of an OperationResult. */
@@ -1811,10 +1833,13 @@ export namespace mokv {
 
             /** OperationResult failure */
             failure?: (mokv.v1.IFailure|null);
+
+            /** OperationResult kind */
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"failure");
         }
 
         /** Represents an OperationResult. */
-        class OperationResult implements IOperationResult {
+        class OperationResult {
 
             /**
              * Constructs a new OperationResult.
@@ -1823,35 +1848,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOperationResult);
 
             /** OperationResult get. */
-            public get?: (api.IGetResponse|null);
+            get?: (api.IGetResponse|null);
 
             /** OperationResult set. */
-            public set?: (api.ISetResponse|null);
+            set?: (api.ISetResponse|null);
 
             /** OperationResult delete. */
-            public delete?: (api.IDeleteResponse|null);
+            delete?: (api.IDeleteResponse|null);
 
             /** OperationResult deleteRange. */
-            public deleteRange?: (mokv.v1.IDeleteRangeResponse|null);
+            deleteRange?: (mokv.v1.IDeleteRangeResponse|null);
 
             /** OperationResult touch. */
-            public touch?: (mokv.v1.ITouchResponse|null);
+            touch?: (mokv.v1.ITouchResponse|null);
 
             /** OperationResult txn. */
-            public txn?: (mokv.v1.ITxnResponse|null);
+            txn?: (mokv.v1.ITxnResponse|null);
 
             /** OperationResult failure. */
-            public failure?: (mokv.v1.IFailure|null);
+            failure?: (mokv.v1.IFailure|null);
 
             /** OperationResult kind. */
-            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"failure");
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"failure");
 
             /**
              * Creates a new OperationResult instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OperationResult instance
              */
-            public static create(properties?: mokv.v1.IOperationResult): mokv.v1.OperationResult;
+            static create(properties?: mokv.v1.IOperationResult): mokv.v1.OperationResult;
 
             /**
              * Encodes the specified OperationResult message. Does not implicitly {@link mokv.v1.OperationResult.verify|verify} messages.
@@ -1859,7 +1884,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOperationResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OperationResult message from the specified reader or buffer.
@@ -1869,7 +1894,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OperationResult;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OperationResult;
         }
 
         /** Properties of a Failure. */
@@ -1889,7 +1914,7 @@ export namespace mokv {
         }
 
         /** Represents a Failure. */
-        class Failure implements IFailure {
+        class Failure {
 
             /**
              * Constructs a new Failure.
@@ -1898,23 +1923,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IFailure);
 
             /** Failure code. */
-            public code: string;
+            code: string;
 
             /** Failure message. */
-            public message: string;
+            message: string;
 
             /** Failure hint. */
-            public hint: string;
+            hint: string;
 
             /** Failure metadata. */
-            public metadata: { [k: string]: string };
+            metadata: { [k: string]: string };
 
             /**
              * Creates a new Failure instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Failure instance
              */
-            public static create(properties?: mokv.v1.IFailure): mokv.v1.Failure;
+            static create(properties?: mokv.v1.IFailure): mokv.v1.Failure;
 
             /**
              * Encodes the specified Failure message. Does not implicitly {@link mokv.v1.Failure.verify|verify} messages.
@@ -1922,7 +1947,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFailure, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IFailure, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Failure message from the specified reader or buffer.
@@ -1932,7 +1957,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Failure;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Failure;
         }
 
         /** Properties of a TxnRequest. */
@@ -1958,7 +1983,7 @@ export namespace mokv {
         }
 
         /** Represents a TxnRequest. */
-        class TxnRequest implements ITxnRequest {
+        class TxnRequest {
 
             /**
              * Constructs a new TxnRequest.
@@ -1967,29 +1992,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnRequest);
 
             /** TxnRequest compares. */
-            public compares: mokv.v1.ICompare[];
+            compares: mokv.v1.ICompare[];
 
             /** TxnRequest success. */
-            public success: mokv.v1.IOperation[];
+            success: mokv.v1.IOperation[];
 
             /** TxnRequest failure. */
-            public failure: mokv.v1.IOperation[];
+            failure: mokv.v1.IOperation[];
 
             /** TxnRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /** TxnRequest note. */
-            public note: string;
+            note: string;
 
             /** TxnRequest changeset. */
-            public changeset: string;
+            changeset: string;
 
             /**
              * Creates a new TxnRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnRequest instance
              */
-            public static create(properties?: mokv.v1.ITxnRequest): mokv.v1.TxnRequest;
+            static create(properties?: mokv.v1.ITxnRequest): mokv.v1.TxnRequest;
 
             /**
              * Encodes the specified TxnRequest message. Does not implicitly {@link mokv.v1.TxnRequest.verify|verify} messages.
@@ -1997,7 +2022,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnRequest message from the specified reader or buffer.
@@ -2007,7 +2032,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnRequest;
         }
 
         /** Properties of a TxnResponse. */
@@ -2024,7 +2049,7 @@ export namespace mokv {
         }
 
         /** Represents a TxnResponse. */
-        class TxnResponse implements ITxnResponse {
+        class TxnResponse {
 
             /**
              * Constructs a new TxnResponse.
@@ -2033,20 +2058,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnResponse);
 
             /** TxnResponse succeeded. */
-            public succeeded: boolean;
+            succeeded: boolean;
 
             /** TxnResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** TxnResponse results. */
-            public results: mokv.v1.IOperationResult[];
+            results: mokv.v1.IOperationResult[];
 
             /**
              * Creates a new TxnResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnResponse instance
              */
-            public static create(properties?: mokv.v1.ITxnResponse): mokv.v1.TxnResponse;
+            static create(properties?: mokv.v1.ITxnResponse): mokv.v1.TxnResponse;
 
             /**
              * Encodes the specified TxnResponse message. Does not implicitly {@link mokv.v1.TxnResponse.verify|verify} messages.
@@ -2054,7 +2079,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnResponse message from the specified reader or buffer.
@@ -2064,7 +2089,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnResponse;
         }
 
         /** Properties of a BatchRequest. */
@@ -2075,7 +2100,7 @@ export namespace mokv {
         }
 
         /** Represents a BatchRequest. */
-        class BatchRequest implements IBatchRequest {
+        class BatchRequest {
 
             /**
              * Constructs a new BatchRequest.
@@ -2084,14 +2109,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBatchRequest);
 
             /** BatchRequest operations. */
-            public operations: mokv.v1.IOperation[];
+            operations: mokv.v1.IOperation[];
 
             /**
              * Creates a new BatchRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BatchRequest instance
              */
-            public static create(properties?: mokv.v1.IBatchRequest): mokv.v1.BatchRequest;
+            static create(properties?: mokv.v1.IBatchRequest): mokv.v1.BatchRequest;
 
             /**
              * Encodes the specified BatchRequest message. Does not implicitly {@link mokv.v1.BatchRequest.verify|verify} messages.
@@ -2099,7 +2124,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BatchRequest message from the specified reader or buffer.
@@ -2109,7 +2134,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BatchRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BatchRequest;
         }
 
         /** Properties of a BatchResponse. */
@@ -2120,7 +2145,7 @@ export namespace mokv {
         }
 
         /** Represents a BatchResponse. */
-        class BatchResponse implements IBatchResponse {
+        class BatchResponse {
 
             /**
              * Constructs a new BatchResponse.
@@ -2129,14 +2154,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBatchResponse);
 
             /** BatchResponse results. */
-            public results: mokv.v1.IOperationResult[];
+            results: mokv.v1.IOperationResult[];
 
             /**
              * Creates a new BatchResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BatchResponse instance
              */
-            public static create(properties?: mokv.v1.IBatchResponse): mokv.v1.BatchResponse;
+            static create(properties?: mokv.v1.IBatchResponse): mokv.v1.BatchResponse;
 
             /**
              * Encodes the specified BatchResponse message. Does not implicitly {@link mokv.v1.BatchResponse.verify|verify} messages.
@@ -2144,7 +2169,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BatchResponse message from the specified reader or buffer.
@@ -2154,7 +2179,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BatchResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BatchResponse;
         }
 
         /** Properties of a PipelineRequest. */
@@ -2165,7 +2190,7 @@ export namespace mokv {
         }
 
         /** Represents a PipelineRequest. */
-        class PipelineRequest implements IPipelineRequest {
+        class PipelineRequest {
 
             /**
              * Constructs a new PipelineRequest.
@@ -2174,14 +2199,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPipelineRequest);
 
             /** PipelineRequest operations. */
-            public operations: mokv.v1.IPipelinedOperation[];
+            operations: mokv.v1.IPipelinedOperation[];
 
             /**
              * Creates a new PipelineRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PipelineRequest instance
              */
-            public static create(properties?: mokv.v1.IPipelineRequest): mokv.v1.PipelineRequest;
+            static create(properties?: mokv.v1.IPipelineRequest): mokv.v1.PipelineRequest;
 
             /**
              * Encodes the specified PipelineRequest message. Does not implicitly {@link mokv.v1.PipelineRequest.verify|verify} messages.
@@ -2189,7 +2214,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPipelineRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelineRequest message from the specified reader or buffer.
@@ -2199,7 +2224,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelineRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelineRequest;
         }
 
         /** Properties of a PipelinedOperation. */
@@ -2213,7 +2238,7 @@ export namespace mokv {
         }
 
         /** Represents a PipelinedOperation. */
-        class PipelinedOperation implements IPipelinedOperation {
+        class PipelinedOperation {
 
             /**
              * Constructs a new PipelinedOperation.
@@ -2222,17 +2247,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPipelinedOperation);
 
             /** PipelinedOperation id. */
-            public id: number;
+            id: number;
 
             /** PipelinedOperation operation. */
-            public operation?: (mokv.v1.IOperation|null);
+            operation?: (mokv.v1.IOperation|null);
 
             /**
              * Creates a new PipelinedOperation instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PipelinedOperation instance
              */
-            public static create(properties?: mokv.v1.IPipelinedOperation): mokv.v1.PipelinedOperation;
+            static create(properties?: mokv.v1.IPipelinedOperation): mokv.v1.PipelinedOperation;
 
             /**
              * Encodes the specified PipelinedOperation message. Does not implicitly {@link mokv.v1.PipelinedOperation.verify|verify} messages.
@@ -2240,7 +2265,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPipelinedOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelinedOperation message from the specified reader or buffer.
@@ -2250,7 +2275,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelinedOperation;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelinedOperation;
         }
 
         /** Properties of a PipelineResponse. */
@@ -2261,7 +2286,7 @@ export namespace mokv {
         }
 
         /** Represents a PipelineResponse. */
-        class PipelineResponse implements IPipelineResponse {
+        class PipelineResponse {
 
             /**
              * Constructs a new PipelineResponse.
@@ -2270,14 +2295,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPipelineResponse);
 
             /** PipelineResponse results. */
-            public results: mokv.v1.IPipelinedResult[];
+            results: mokv.v1.IPipelinedResult[];
 
             /**
              * Creates a new PipelineResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PipelineResponse instance
              */
-            public static create(properties?: mokv.v1.IPipelineResponse): mokv.v1.PipelineResponse;
+            static create(properties?: mokv.v1.IPipelineResponse): mokv.v1.PipelineResponse;
 
             /**
              * Encodes the specified PipelineResponse message. Does not implicitly {@link mokv.v1.PipelineResponse.verify|verify} messages.
@@ -2285,7 +2310,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelineResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPipelineResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelineResponse message from the specified reader or buffer.
@@ -2295,7 +2320,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelineResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelineResponse;
         }
 
         /** Properties of a PipelinedResult. */
@@ -2309,7 +2334,7 @@ export namespace mokv {
         }
 
         /** Represents a PipelinedResult. */
-        class PipelinedResult implements IPipelinedResult {
+        class PipelinedResult {
 
             /**
              * Constructs a new PipelinedResult.
@@ -2318,17 +2343,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPipelinedResult);
 
             /** PipelinedResult id. */
-            public id: number;
+            id: number;
 
             /** PipelinedResult result. */
-            public result?: (mokv.v1.IOperationResult|null);
+            result?: (mokv.v1.IOperationResult|null);
 
             /**
              * Creates a new PipelinedResult instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PipelinedResult instance
              */
-            public static create(properties?: mokv.v1.IPipelinedResult): mokv.v1.PipelinedResult;
+            static create(properties?: mokv.v1.IPipelinedResult): mokv.v1.PipelinedResult;
 
             /**
              * Encodes the specified PipelinedResult message. Does not implicitly {@link mokv.v1.PipelinedResult.verify|verify} messages.
@@ -2336,7 +2361,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPipelinedResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPipelinedResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PipelinedResult message from the specified reader or buffer.
@@ -2346,7 +2371,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelinedResult;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PipelinedResult;
         }
 
         /** Properties of an ImportRequest. */
@@ -2372,7 +2397,7 @@ export namespace mokv {
         }
 
         /** Represents an ImportRequest. */
-        class ImportRequest implements IImportRequest {
+        class ImportRequest {
 
             /**
              * Constructs a new ImportRequest.
@@ -2381,29 +2406,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IImportRequest);
 
             /** ImportRequest items. */
-            public items: mokv.v1.IImportedItem[];
+            items: mokv.v1.IImportedItem[];
 
             /** ImportRequest ifAbsent. */
-            public ifAbsent: boolean;
+            ifAbsent: boolean;
 
             /** ImportRequest dryRun. */
-            public dryRun: boolean;
+            dryRun: boolean;
 
             /** ImportRequest note. */
-            public note: string;
+            note: string;
 
             /** ImportRequest changeset. */
-            public changeset: string;
+            changeset: string;
 
             /** ImportRequest resumable. */
-            public resumable: boolean;
+            resumable: boolean;
 
             /**
              * Creates a new ImportRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ImportRequest instance
              */
-            public static create(properties?: mokv.v1.IImportRequest): mokv.v1.ImportRequest;
+            static create(properties?: mokv.v1.IImportRequest): mokv.v1.ImportRequest;
 
             /**
              * Encodes the specified ImportRequest message. Does not implicitly {@link mokv.v1.ImportRequest.verify|verify} messages.
@@ -2411,7 +2436,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IImportRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportRequest message from the specified reader or buffer.
@@ -2421,7 +2446,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportRequest;
         }
 
         /** Properties of an ImportedItem. */
@@ -2438,7 +2463,7 @@ export namespace mokv {
         }
 
         /** Represents an ImportedItem. */
-        class ImportedItem implements IImportedItem {
+        class ImportedItem {
 
             /**
              * Constructs a new ImportedItem.
@@ -2447,20 +2472,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IImportedItem);
 
             /** ImportedItem key. */
-            public key: string;
+            key: string;
 
             /** ImportedItem value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** ImportedItem ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /**
              * Creates a new ImportedItem instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ImportedItem instance
              */
-            public static create(properties?: mokv.v1.IImportedItem): mokv.v1.ImportedItem;
+            static create(properties?: mokv.v1.IImportedItem): mokv.v1.ImportedItem;
 
             /**
              * Encodes the specified ImportedItem message. Does not implicitly {@link mokv.v1.ImportedItem.verify|verify} messages.
@@ -2468,7 +2493,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportedItem, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IImportedItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportedItem message from the specified reader or buffer.
@@ -2478,7 +2503,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportedItem;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportedItem;
         }
 
         /** Properties of an ImportResponse. */
@@ -2495,7 +2520,7 @@ export namespace mokv {
         }
 
         /** Represents an ImportResponse. */
-        class ImportResponse implements IImportResponse {
+        class ImportResponse {
 
             /**
              * Constructs a new ImportResponse.
@@ -2504,20 +2529,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IImportResponse);
 
             /** ImportResponse written. */
-            public written: number;
+            written: number;
 
             /** ImportResponse skipped. */
-            public skipped: number;
+            skipped: number;
 
             /** ImportResponse revision. */
-            public revision: number;
+            revision: number;
 
             /**
              * Creates a new ImportResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ImportResponse instance
              */
-            public static create(properties?: mokv.v1.IImportResponse): mokv.v1.ImportResponse;
+            static create(properties?: mokv.v1.IImportResponse): mokv.v1.ImportResponse;
 
             /**
              * Encodes the specified ImportResponse message. Does not implicitly {@link mokv.v1.ImportResponse.verify|verify} messages.
@@ -2525,7 +2550,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IImportResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IImportResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ImportResponse message from the specified reader or buffer.
@@ -2535,7 +2560,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ImportResponse;
         }
 
         /** Properties of a WatchRequest. */
@@ -2561,7 +2586,7 @@ export namespace mokv {
         }
 
         /** Represents a WatchRequest. */
-        class WatchRequest implements IWatchRequest {
+        class WatchRequest {
 
             /**
              * Constructs a new WatchRequest.
@@ -2570,29 +2595,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWatchRequest);
 
             /** WatchRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /** WatchRequest fromRevision. */
-            public fromRevision: number;
+            fromRevision: number;
 
             /** WatchRequest initial. */
-            public initial: boolean;
+            initial: boolean;
 
             /** WatchRequest keysOnly. */
-            public keysOnly: boolean;
+            keysOnly: boolean;
 
             /** WatchRequest previous. */
-            public previous: boolean;
+            previous: boolean;
 
             /** WatchRequest progressIntervalMs. */
-            public progressIntervalMs: number;
+            progressIntervalMs: number;
 
             /**
              * Creates a new WatchRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WatchRequest instance
              */
-            public static create(properties?: mokv.v1.IWatchRequest): mokv.v1.WatchRequest;
+            static create(properties?: mokv.v1.IWatchRequest): mokv.v1.WatchRequest;
 
             /**
              * Encodes the specified WatchRequest message. Does not implicitly {@link mokv.v1.WatchRequest.verify|verify} messages.
@@ -2600,7 +2625,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchRequest message from the specified reader or buffer.
@@ -2610,7 +2635,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchRequest;
         }
 
         /** Properties of a WatchResponse. */
@@ -2633,7 +2658,7 @@ export namespace mokv {
         }
 
         /** Represents a WatchResponse. */
-        class WatchResponse implements IWatchResponse {
+        class WatchResponse {
 
             /**
              * Constructs a new WatchResponse.
@@ -2642,26 +2667,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWatchResponse);
 
             /** WatchResponse kind. */
-            public kind: mokv.v1.WatchResponse.Kind;
+            kind: mokv.v1.WatchResponse.Kind;
 
             /** WatchResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** WatchResponse events. */
-            public events: mokv.v1.IWatchEvent[];
+            events: mokv.v1.IWatchEvent[];
 
             /** WatchResponse partial. */
-            public partial: boolean;
+            partial: boolean;
 
             /** WatchResponse behind. */
-            public behind: boolean;
+            behind: boolean;
 
             /**
              * Creates a new WatchResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WatchResponse instance
              */
-            public static create(properties?: mokv.v1.IWatchResponse): mokv.v1.WatchResponse;
+            static create(properties?: mokv.v1.IWatchResponse): mokv.v1.WatchResponse;
 
             /**
              * Encodes the specified WatchResponse message. Does not implicitly {@link mokv.v1.WatchResponse.verify|verify} messages.
@@ -2669,7 +2694,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchResponse message from the specified reader or buffer.
@@ -2679,17 +2704,27 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchResponse;
         }
 
         namespace WatchResponse {
 
             /** Kind enum. */
             enum Kind {
+
+                /** CREATED value */
                 CREATED = 0,
+
+                /** INITIAL value */
                 INITIAL = 1,
+
+                /** INITIAL_END value */
                 INITIAL_END = 2,
+
+                /** CHANGES value */
                 CHANGES = 3,
+
+                /** PROGRESS value */
                 PROGRESS = 4
             }
         }
@@ -2711,7 +2746,7 @@ export namespace mokv {
         }
 
         /** Represents a WatchEvent. */
-        class WatchEvent implements IWatchEvent {
+        class WatchEvent {
 
             /**
              * Constructs a new WatchEvent.
@@ -2720,23 +2755,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWatchEvent);
 
             /** WatchEvent type. */
-            public type: mokv.v1.WatchEvent.Type;
+            type: mokv.v1.WatchEvent.Type;
 
             /** WatchEvent item. */
-            public item?: (api.IItem|null);
+            item?: (api.IItem|null);
 
             /** WatchEvent previous. */
-            public previous?: (api.IItem|null);
+            previous?: (api.IItem|null);
 
             /** WatchEvent expired. */
-            public expired: boolean;
+            expired: boolean;
 
             /**
              * Creates a new WatchEvent instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WatchEvent instance
              */
-            public static create(properties?: mokv.v1.IWatchEvent): mokv.v1.WatchEvent;
+            static create(properties?: mokv.v1.IWatchEvent): mokv.v1.WatchEvent;
 
             /**
              * Encodes the specified WatchEvent message. Does not implicitly {@link mokv.v1.WatchEvent.verify|verify} messages.
@@ -2744,7 +2779,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWatchEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWatchEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WatchEvent message from the specified reader or buffer.
@@ -2754,14 +2789,18 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchEvent;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WatchEvent;
         }
 
         namespace WatchEvent {
 
             /** Type enum. */
             enum Type {
+
+                /** SET value */
                 SET = 0,
+
+                /** DELETE value */
                 DELETE = 1
             }
         }
@@ -2774,7 +2813,7 @@ export namespace mokv {
         }
 
         /** Represents an OutcomeRequest. */
-        class OutcomeRequest implements IOutcomeRequest {
+        class OutcomeRequest {
 
             /**
              * Constructs a new OutcomeRequest.
@@ -2783,14 +2822,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOutcomeRequest);
 
             /** OutcomeRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /**
              * Creates a new OutcomeRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OutcomeRequest instance
              */
-            public static create(properties?: mokv.v1.IOutcomeRequest): mokv.v1.OutcomeRequest;
+            static create(properties?: mokv.v1.IOutcomeRequest): mokv.v1.OutcomeRequest;
 
             /**
              * Encodes the specified OutcomeRequest message. Does not implicitly {@link mokv.v1.OutcomeRequest.verify|verify} messages.
@@ -2798,7 +2837,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOutcomeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OutcomeRequest message from the specified reader or buffer.
@@ -2808,7 +2847,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OutcomeRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OutcomeRequest;
         }
 
         /** Properties of an OutcomeResponse. */
@@ -2825,7 +2864,7 @@ export namespace mokv {
         }
 
         /** Represents an OutcomeResponse. */
-        class OutcomeResponse implements IOutcomeResponse {
+        class OutcomeResponse {
 
             /**
              * Constructs a new OutcomeResponse.
@@ -2834,20 +2873,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOutcomeResponse);
 
             /** OutcomeResponse known. */
-            public known: boolean;
+            known: boolean;
 
             /** OutcomeResponse result. */
-            public result?: (mokv.v1.IOperationResult|null);
+            result?: (mokv.v1.IOperationResult|null);
 
             /** OutcomeResponse lease. */
-            public lease?: (mokv.v1.IGrantLeaseResponse|null);
+            lease?: (mokv.v1.IGrantLeaseResponse|null);
 
             /**
              * Creates a new OutcomeResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OutcomeResponse instance
              */
-            public static create(properties?: mokv.v1.IOutcomeResponse): mokv.v1.OutcomeResponse;
+            static create(properties?: mokv.v1.IOutcomeResponse): mokv.v1.OutcomeResponse;
 
             /**
              * Encodes the specified OutcomeResponse message. Does not implicitly {@link mokv.v1.OutcomeResponse.verify|verify} messages.
@@ -2855,7 +2894,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOutcomeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOutcomeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OutcomeResponse message from the specified reader or buffer.
@@ -2865,7 +2904,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OutcomeResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OutcomeResponse;
         }
 
         /** Properties of a SessionsRequest. */
@@ -2876,7 +2915,7 @@ export namespace mokv {
         }
 
         /** Represents a SessionsRequest. */
-        class SessionsRequest implements ISessionsRequest {
+        class SessionsRequest {
 
             /**
              * Constructs a new SessionsRequest.
@@ -2885,14 +2924,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISessionsRequest);
 
             /** SessionsRequest limit. */
-            public limit: number;
+            limit: number;
 
             /**
              * Creates a new SessionsRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SessionsRequest instance
              */
-            public static create(properties?: mokv.v1.ISessionsRequest): mokv.v1.SessionsRequest;
+            static create(properties?: mokv.v1.ISessionsRequest): mokv.v1.SessionsRequest;
 
             /**
              * Encodes the specified SessionsRequest message. Does not implicitly {@link mokv.v1.SessionsRequest.verify|verify} messages.
@@ -2900,7 +2939,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISessionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SessionsRequest message from the specified reader or buffer.
@@ -2910,7 +2949,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsRequest;
         }
 
         /** Properties of a SessionsResponse. */
@@ -2924,7 +2963,7 @@ export namespace mokv {
         }
 
         /** Represents a SessionsResponse. */
-        class SessionsResponse implements ISessionsResponse {
+        class SessionsResponse {
 
             /**
              * Constructs a new SessionsResponse.
@@ -2933,17 +2972,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISessionsResponse);
 
             /** SessionsResponse sessions. */
-            public sessions: mokv.v1.ISession[];
+            sessions: mokv.v1.ISession[];
 
             /** SessionsResponse total. */
-            public total: number;
+            total: number;
 
             /**
              * Creates a new SessionsResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SessionsResponse instance
              */
-            public static create(properties?: mokv.v1.ISessionsResponse): mokv.v1.SessionsResponse;
+            static create(properties?: mokv.v1.ISessionsResponse): mokv.v1.SessionsResponse;
 
             /**
              * Encodes the specified SessionsResponse message. Does not implicitly {@link mokv.v1.SessionsResponse.verify|verify} messages.
@@ -2951,7 +2990,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISessionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISessionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SessionsResponse message from the specified reader or buffer.
@@ -2961,7 +3000,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsResponse;
         }
 
         /** Properties of a Session. */
@@ -2984,7 +3023,7 @@ export namespace mokv {
         }
 
         /** Represents a Session. */
-        class Session implements ISession {
+        class Session {
 
             /**
              * Constructs a new Session.
@@ -2993,26 +3032,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISession);
 
             /** Session user. */
-            public user: string;
+            user: string;
 
             /** Session client. */
-            public client: string;
+            client: string;
 
             /** Session lastSequence. */
-            public lastSequence: number;
+            lastSequence: number;
 
             /** Session answers. */
-            public answers: number;
+            answers: number;
 
             /** Session idleMs. */
-            public idleMs: number;
+            idleMs: number;
 
             /**
              * Creates a new Session instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Session instance
              */
-            public static create(properties?: mokv.v1.ISession): mokv.v1.Session;
+            static create(properties?: mokv.v1.ISession): mokv.v1.Session;
 
             /**
              * Encodes the specified Session message. Does not implicitly {@link mokv.v1.Session.verify|verify} messages.
@@ -3020,7 +3059,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISession, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISession, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Session message from the specified reader or buffer.
@@ -3030,7 +3069,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Session;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Session;
         }
 
         /** Properties of a GrantLeaseRequest. */
@@ -3044,7 +3083,7 @@ export namespace mokv {
         }
 
         /** Represents a GrantLeaseRequest. */
-        class GrantLeaseRequest implements IGrantLeaseRequest {
+        class GrantLeaseRequest {
 
             /**
              * Constructs a new GrantLeaseRequest.
@@ -3053,17 +3092,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IGrantLeaseRequest);
 
             /** GrantLeaseRequest ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** GrantLeaseRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /**
              * Creates a new GrantLeaseRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns GrantLeaseRequest instance
              */
-            public static create(properties?: mokv.v1.IGrantLeaseRequest): mokv.v1.GrantLeaseRequest;
+            static create(properties?: mokv.v1.IGrantLeaseRequest): mokv.v1.GrantLeaseRequest;
 
             /**
              * Encodes the specified GrantLeaseRequest message. Does not implicitly {@link mokv.v1.GrantLeaseRequest.verify|verify} messages.
@@ -3071,7 +3110,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGrantLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseRequest message from the specified reader or buffer.
@@ -3081,7 +3120,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseRequest;
         }
 
         /** Properties of a GrantLeaseResponse. */
@@ -3098,7 +3137,7 @@ export namespace mokv {
         }
 
         /** Represents a GrantLeaseResponse. */
-        class GrantLeaseResponse implements IGrantLeaseResponse {
+        class GrantLeaseResponse {
 
             /**
              * Constructs a new GrantLeaseResponse.
@@ -3107,20 +3146,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IGrantLeaseResponse);
 
             /** GrantLeaseResponse leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** GrantLeaseResponse ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** GrantLeaseResponse revision. */
-            public revision: number;
+            revision: number;
 
             /**
              * Creates a new GrantLeaseResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns GrantLeaseResponse instance
              */
-            public static create(properties?: mokv.v1.IGrantLeaseResponse): mokv.v1.GrantLeaseResponse;
+            static create(properties?: mokv.v1.IGrantLeaseResponse): mokv.v1.GrantLeaseResponse;
 
             /**
              * Encodes the specified GrantLeaseResponse message. Does not implicitly {@link mokv.v1.GrantLeaseResponse.verify|verify} messages.
@@ -3128,7 +3167,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGrantLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseResponse message from the specified reader or buffer.
@@ -3138,7 +3177,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseResponse;
         }
 
         /** Properties of a KeepLeaseRequest. */
@@ -3149,7 +3188,7 @@ export namespace mokv {
         }
 
         /** Represents a KeepLeaseRequest. */
-        class KeepLeaseRequest implements IKeepLeaseRequest {
+        class KeepLeaseRequest {
 
             /**
              * Constructs a new KeepLeaseRequest.
@@ -3158,14 +3197,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeepLeaseRequest);
 
             /** KeepLeaseRequest leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /**
              * Creates a new KeepLeaseRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeepLeaseRequest instance
              */
-            public static create(properties?: mokv.v1.IKeepLeaseRequest): mokv.v1.KeepLeaseRequest;
+            static create(properties?: mokv.v1.IKeepLeaseRequest): mokv.v1.KeepLeaseRequest;
 
             /**
              * Encodes the specified KeepLeaseRequest message. Does not implicitly {@link mokv.v1.KeepLeaseRequest.verify|verify} messages.
@@ -3173,7 +3212,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeepLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseRequest message from the specified reader or buffer.
@@ -3183,7 +3222,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseRequest;
         }
 
         /** Properties of a KeepLeaseResponse. */
@@ -3194,7 +3233,7 @@ export namespace mokv {
         }
 
         /** Represents a KeepLeaseResponse. */
-        class KeepLeaseResponse implements IKeepLeaseResponse {
+        class KeepLeaseResponse {
 
             /**
              * Constructs a new KeepLeaseResponse.
@@ -3203,14 +3242,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeepLeaseResponse);
 
             /** KeepLeaseResponse ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /**
              * Creates a new KeepLeaseResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeepLeaseResponse instance
              */
-            public static create(properties?: mokv.v1.IKeepLeaseResponse): mokv.v1.KeepLeaseResponse;
+            static create(properties?: mokv.v1.IKeepLeaseResponse): mokv.v1.KeepLeaseResponse;
 
             /**
              * Encodes the specified KeepLeaseResponse message. Does not implicitly {@link mokv.v1.KeepLeaseResponse.verify|verify} messages.
@@ -3218,7 +3257,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeepLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseResponse message from the specified reader or buffer.
@@ -3228,7 +3267,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseResponse;
         }
 
         /** Properties of a RevokeLeaseRequest. */
@@ -3242,7 +3281,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeLeaseRequest. */
-        class RevokeLeaseRequest implements IRevokeLeaseRequest {
+        class RevokeLeaseRequest {
 
             /**
              * Constructs a new RevokeLeaseRequest.
@@ -3251,17 +3290,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeLeaseRequest);
 
             /** RevokeLeaseRequest leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** RevokeLeaseRequest requestId. */
-            public requestId?: (api.IRequestId|null);
+            requestId?: (api.IRequestId|null);
 
             /**
              * Creates a new RevokeLeaseRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeLeaseRequest instance
              */
-            public static create(properties?: mokv.v1.IRevokeLeaseRequest): mokv.v1.RevokeLeaseRequest;
+            static create(properties?: mokv.v1.IRevokeLeaseRequest): mokv.v1.RevokeLeaseRequest;
 
             /**
              * Encodes the specified RevokeLeaseRequest message. Does not implicitly {@link mokv.v1.RevokeLeaseRequest.verify|verify} messages.
@@ -3269,7 +3308,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeLeaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseRequest message from the specified reader or buffer.
@@ -3279,7 +3318,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseRequest;
         }
 
         /** Properties of a RevokeLeaseResponse. */
@@ -3293,7 +3332,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeLeaseResponse. */
-        class RevokeLeaseResponse implements IRevokeLeaseResponse {
+        class RevokeLeaseResponse {
 
             /**
              * Constructs a new RevokeLeaseResponse.
@@ -3302,17 +3341,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeLeaseResponse);
 
             /** RevokeLeaseResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** RevokeLeaseResponse deleted. */
-            public deleted: number;
+            deleted: number;
 
             /**
              * Creates a new RevokeLeaseResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeLeaseResponse instance
              */
-            public static create(properties?: mokv.v1.IRevokeLeaseResponse): mokv.v1.RevokeLeaseResponse;
+            static create(properties?: mokv.v1.IRevokeLeaseResponse): mokv.v1.RevokeLeaseResponse;
 
             /**
              * Encodes the specified RevokeLeaseResponse message. Does not implicitly {@link mokv.v1.RevokeLeaseResponse.verify|verify} messages.
@@ -3320,7 +3359,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeLeaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseResponse message from the specified reader or buffer.
@@ -3330,7 +3369,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseResponse;
         }
 
         /** Properties of a LeasesRequest. */
@@ -3344,7 +3383,7 @@ export namespace mokv {
         }
 
         /** Represents a LeasesRequest. */
-        class LeasesRequest implements ILeasesRequest {
+        class LeasesRequest {
 
             /**
              * Constructs a new LeasesRequest.
@@ -3353,17 +3392,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILeasesRequest);
 
             /** LeasesRequest leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** LeasesRequest limit. */
-            public limit: number;
+            limit: number;
 
             /**
              * Creates a new LeasesRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns LeasesRequest instance
              */
-            public static create(properties?: mokv.v1.ILeasesRequest): mokv.v1.LeasesRequest;
+            static create(properties?: mokv.v1.ILeasesRequest): mokv.v1.LeasesRequest;
 
             /**
              * Encodes the specified LeasesRequest message. Does not implicitly {@link mokv.v1.LeasesRequest.verify|verify} messages.
@@ -3371,7 +3410,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasesRequest message from the specified reader or buffer.
@@ -3381,7 +3420,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasesRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasesRequest;
         }
 
         /** Properties of a LeasesResponse. */
@@ -3392,7 +3431,7 @@ export namespace mokv {
         }
 
         /** Represents a LeasesResponse. */
-        class LeasesResponse implements ILeasesResponse {
+        class LeasesResponse {
 
             /**
              * Constructs a new LeasesResponse.
@@ -3401,14 +3440,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILeasesResponse);
 
             /** LeasesResponse leases. */
-            public leases: mokv.v1.ILease[];
+            leases: mokv.v1.ILease[];
 
             /**
              * Creates a new LeasesResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns LeasesResponse instance
              */
-            public static create(properties?: mokv.v1.ILeasesResponse): mokv.v1.LeasesResponse;
+            static create(properties?: mokv.v1.ILeasesResponse): mokv.v1.LeasesResponse;
 
             /**
              * Encodes the specified LeasesResponse message. Does not implicitly {@link mokv.v1.LeasesResponse.verify|verify} messages.
@@ -3416,7 +3455,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasesResponse message from the specified reader or buffer.
@@ -3426,7 +3465,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasesResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasesResponse;
         }
 
         /** Properties of a Lease. */
@@ -3461,7 +3500,7 @@ export namespace mokv {
         }
 
         /** Represents a Lease. */
-        class Lease implements ILease {
+        class Lease {
 
             /**
              * Constructs a new Lease.
@@ -3470,38 +3509,38 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILease);
 
             /** Lease id. */
-            public id: number;
+            id: number;
 
             /** Lease owner. */
-            public owner: string;
+            owner: string;
 
             /** Lease ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** Lease expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** Lease keysCount. */
-            public keysCount: number;
+            keysCount: number;
 
             /** Lease keys. */
-            public keys: string[];
+            keys: string[];
 
             /** Lease remainingMs. */
-            public remainingMs?: (number|null);
+            remainingMs?: (number|null);
 
             /** Lease holderAddress. */
-            public holderAddress?: (string|null);
+            holderAddress?: (string|null);
 
             /** Lease holderProgram. */
-            public holderProgram?: (string|null);
+            holderProgram?: (string|null);
 
             /**
              * Creates a new Lease instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Lease instance
              */
-            public static create(properties?: mokv.v1.ILease): mokv.v1.Lease;
+            static create(properties?: mokv.v1.ILease): mokv.v1.Lease;
 
             /**
              * Encodes the specified Lease message. Does not implicitly {@link mokv.v1.Lease.verify|verify} messages.
@@ -3509,7 +3548,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILease, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Lease message from the specified reader or buffer.
@@ -3519,7 +3558,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lease;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lease;
         }
 
         /** Properties of a NewChangesetRequest. */
@@ -3527,7 +3566,7 @@ export namespace mokv {
         }
 
         /** Represents a NewChangesetRequest. */
-        class NewChangesetRequest implements INewChangesetRequest {
+        class NewChangesetRequest {
 
             /**
              * Constructs a new NewChangesetRequest.
@@ -3540,7 +3579,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns NewChangesetRequest instance
              */
-            public static create(properties?: mokv.v1.INewChangesetRequest): mokv.v1.NewChangesetRequest;
+            static create(properties?: mokv.v1.INewChangesetRequest): mokv.v1.NewChangesetRequest;
 
             /**
              * Encodes the specified NewChangesetRequest message. Does not implicitly {@link mokv.v1.NewChangesetRequest.verify|verify} messages.
@@ -3548,7 +3587,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.INewChangesetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NewChangesetRequest message from the specified reader or buffer.
@@ -3558,7 +3597,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetRequest;
         }
 
         /** Properties of a NewChangesetResponse. */
@@ -3569,7 +3608,7 @@ export namespace mokv {
         }
 
         /** Represents a NewChangesetResponse. */
-        class NewChangesetResponse implements INewChangesetResponse {
+        class NewChangesetResponse {
 
             /**
              * Constructs a new NewChangesetResponse.
@@ -3578,14 +3617,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.INewChangesetResponse);
 
             /** NewChangesetResponse id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new NewChangesetResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns NewChangesetResponse instance
              */
-            public static create(properties?: mokv.v1.INewChangesetResponse): mokv.v1.NewChangesetResponse;
+            static create(properties?: mokv.v1.INewChangesetResponse): mokv.v1.NewChangesetResponse;
 
             /**
              * Encodes the specified NewChangesetResponse message. Does not implicitly {@link mokv.v1.NewChangesetResponse.verify|verify} messages.
@@ -3593,7 +3632,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INewChangesetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.INewChangesetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NewChangesetResponse message from the specified reader or buffer.
@@ -3603,7 +3642,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NewChangesetResponse;
         }
 
         /** Properties of a VersionsRequest. */
@@ -3617,7 +3656,7 @@ export namespace mokv {
         }
 
         /** Represents a VersionsRequest. */
-        class VersionsRequest implements IVersionsRequest {
+        class VersionsRequest {
 
             /**
              * Constructs a new VersionsRequest.
@@ -3626,17 +3665,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IVersionsRequest);
 
             /** VersionsRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /** VersionsRequest fromRevision. */
-            public fromRevision: number;
+            fromRevision: number;
 
             /**
              * Creates a new VersionsRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns VersionsRequest instance
              */
-            public static create(properties?: mokv.v1.IVersionsRequest): mokv.v1.VersionsRequest;
+            static create(properties?: mokv.v1.IVersionsRequest): mokv.v1.VersionsRequest;
 
             /**
              * Encodes the specified VersionsRequest message. Does not implicitly {@link mokv.v1.VersionsRequest.verify|verify} messages.
@@ -3644,7 +3683,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IVersionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a VersionsRequest message from the specified reader or buffer.
@@ -3654,7 +3693,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsRequest;
         }
 
         /** Properties of a VersionsResponse. */
@@ -3674,7 +3713,7 @@ export namespace mokv {
         }
 
         /** Represents a VersionsResponse. */
-        class VersionsResponse implements IVersionsResponse {
+        class VersionsResponse {
 
             /**
              * Constructs a new VersionsResponse.
@@ -3683,23 +3722,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IVersionsResponse);
 
             /** VersionsResponse events. */
-            public events: mokv.v1.IWatchEvent[];
+            events: mokv.v1.IWatchEvent[];
 
             /** VersionsResponse cutKeys. */
-            public cutKeys: string[];
+            cutKeys: string[];
 
             /** VersionsResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** VersionsResponse leased. */
-            public leased?: (mokv.v1.ILeasedSpans|null);
+            leased?: (mokv.v1.ILeasedSpans|null);
 
             /**
              * Creates a new VersionsResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns VersionsResponse instance
              */
-            public static create(properties?: mokv.v1.IVersionsResponse): mokv.v1.VersionsResponse;
+            static create(properties?: mokv.v1.IVersionsResponse): mokv.v1.VersionsResponse;
 
             /**
              * Encodes the specified VersionsResponse message. Does not implicitly {@link mokv.v1.VersionsResponse.verify|verify} messages.
@@ -3707,7 +3746,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IVersionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a VersionsResponse message from the specified reader or buffer.
@@ -3717,7 +3756,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsResponse;
         }
 
         /** Properties of a LeasedSpans. */
@@ -3731,7 +3770,7 @@ export namespace mokv {
         }
 
         /** Represents a LeasedSpans. */
-        class LeasedSpans implements ILeasedSpans {
+        class LeasedSpans {
 
             /**
              * Constructs a new LeasedSpans.
@@ -3740,17 +3779,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILeasedSpans);
 
             /** LeasedSpans spans. */
-            public spans: mokv.v1.ILeasedSpan[];
+            spans: mokv.v1.ILeasedSpan[];
 
             /** LeasedSpans completeFrom. */
-            public completeFrom: number;
+            completeFrom: number;
 
             /**
              * Creates a new LeasedSpans instance using the specified properties.
              * @param [properties] Properties to set
              * @returns LeasedSpans instance
              */
-            public static create(properties?: mokv.v1.ILeasedSpans): mokv.v1.LeasedSpans;
+            static create(properties?: mokv.v1.ILeasedSpans): mokv.v1.LeasedSpans;
 
             /**
              * Encodes the specified LeasedSpans message. Does not implicitly {@link mokv.v1.LeasedSpans.verify|verify} messages.
@@ -3758,7 +3797,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpans, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeasedSpans, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasedSpans message from the specified reader or buffer.
@@ -3768,7 +3807,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpans;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpans;
         }
 
         /** Properties of a LeasedSpan. */
@@ -3785,7 +3824,7 @@ export namespace mokv {
         }
 
         /** Represents a LeasedSpan. */
-        class LeasedSpan implements ILeasedSpan {
+        class LeasedSpan {
 
             /**
              * Constructs a new LeasedSpan.
@@ -3794,20 +3833,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILeasedSpan);
 
             /** LeasedSpan key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** LeasedSpan createRevision. */
-            public createRevision: number;
+            createRevision: number;
 
             /** LeasedSpan deleteRevision. */
-            public deleteRevision: number;
+            deleteRevision: number;
 
             /**
              * Creates a new LeasedSpan instance using the specified properties.
              * @param [properties] Properties to set
              * @returns LeasedSpan instance
              */
-            public static create(properties?: mokv.v1.ILeasedSpan): mokv.v1.LeasedSpan;
+            static create(properties?: mokv.v1.ILeasedSpan): mokv.v1.LeasedSpan;
 
             /**
              * Encodes the specified LeasedSpan message. Does not implicitly {@link mokv.v1.LeasedSpan.verify|verify} messages.
@@ -3815,7 +3854,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeasedSpan, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeasedSpan, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeasedSpan message from the specified reader or buffer.
@@ -3825,7 +3864,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpan;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeasedSpan;
         }
 
         /** Properties of a RevisionAtRequest. */
@@ -3842,10 +3881,13 @@ export namespace mokv {
 
             /** RevisionAtRequest nowMs */
             nowMs?: (number|null);
+
+            /** RevisionAtRequest time */
+            time?: ("timeMs"|"agoMs");
         }
 
         /** Represents a RevisionAtRequest. */
-        class RevisionAtRequest implements IRevisionAtRequest {
+        class RevisionAtRequest {
 
             /**
              * Constructs a new RevisionAtRequest.
@@ -3854,26 +3896,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevisionAtRequest);
 
             /** RevisionAtRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /** RevisionAtRequest timeMs. */
-            public timeMs?: (number|null);
+            timeMs?: (number|null);
 
             /** RevisionAtRequest agoMs. */
-            public agoMs?: (number|null);
+            agoMs?: (number|null);
 
             /** RevisionAtRequest nowMs. */
-            public nowMs: number;
+            nowMs: number;
 
             /** RevisionAtRequest time. */
-            public time?: ("timeMs"|"agoMs");
+            time?: ("timeMs"|"agoMs");
 
             /**
              * Creates a new RevisionAtRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevisionAtRequest instance
              */
-            public static create(properties?: mokv.v1.IRevisionAtRequest): mokv.v1.RevisionAtRequest;
+            static create(properties?: mokv.v1.IRevisionAtRequest): mokv.v1.RevisionAtRequest;
 
             /**
              * Encodes the specified RevisionAtRequest message. Does not implicitly {@link mokv.v1.RevisionAtRequest.verify|verify} messages.
@@ -3881,7 +3923,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevisionAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevisionAtRequest message from the specified reader or buffer.
@@ -3891,7 +3933,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtRequest;
         }
 
         /** Properties of a RevisionAtResponse. */
@@ -3905,7 +3947,7 @@ export namespace mokv {
         }
 
         /** Represents a RevisionAtResponse. */
-        class RevisionAtResponse implements IRevisionAtResponse {
+        class RevisionAtResponse {
 
             /**
              * Constructs a new RevisionAtResponse.
@@ -3914,17 +3956,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevisionAtResponse);
 
             /** RevisionAtResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** RevisionAtResponse unambiguous. */
-            public unambiguous: boolean;
+            unambiguous: boolean;
 
             /**
              * Creates a new RevisionAtResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevisionAtResponse instance
              */
-            public static create(properties?: mokv.v1.IRevisionAtResponse): mokv.v1.RevisionAtResponse;
+            static create(properties?: mokv.v1.IRevisionAtResponse): mokv.v1.RevisionAtResponse;
 
             /**
              * Encodes the specified RevisionAtResponse message. Does not implicitly {@link mokv.v1.RevisionAtResponse.verify|verify} messages.
@@ -3932,7 +3974,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevisionAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevisionAtResponse message from the specified reader or buffer.
@@ -3942,7 +3984,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtResponse;
         }
 
         /** Properties of a RetentionRequest. */
@@ -3950,7 +3992,7 @@ export namespace mokv {
         }
 
         /** Represents a RetentionRequest. */
-        class RetentionRequest implements IRetentionRequest {
+        class RetentionRequest {
 
             /**
              * Constructs a new RetentionRequest.
@@ -3963,7 +4005,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns RetentionRequest instance
              */
-            public static create(properties?: mokv.v1.IRetentionRequest): mokv.v1.RetentionRequest;
+            static create(properties?: mokv.v1.IRetentionRequest): mokv.v1.RetentionRequest;
 
             /**
              * Encodes the specified RetentionRequest message. Does not implicitly {@link mokv.v1.RetentionRequest.verify|verify} messages.
@@ -3971,7 +4013,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionRequest message from the specified reader or buffer.
@@ -3981,7 +4023,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRequest;
         }
 
         /** Properties of a RetentionResponse. */
@@ -3992,7 +4034,7 @@ export namespace mokv {
         }
 
         /** Represents a RetentionResponse. */
-        class RetentionResponse implements IRetentionResponse {
+        class RetentionResponse {
 
             /**
              * Constructs a new RetentionResponse.
@@ -4001,14 +4043,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRetentionResponse);
 
             /** RetentionResponse rules. */
-            public rules: mokv.v1.IRetentionRule[];
+            rules: mokv.v1.IRetentionRule[];
 
             /**
              * Creates a new RetentionResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RetentionResponse instance
              */
-            public static create(properties?: mokv.v1.IRetentionResponse): mokv.v1.RetentionResponse;
+            static create(properties?: mokv.v1.IRetentionResponse): mokv.v1.RetentionResponse;
 
             /**
              * Encodes the specified RetentionResponse message. Does not implicitly {@link mokv.v1.RetentionResponse.verify|verify} messages.
@@ -4016,7 +4058,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRetentionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionResponse message from the specified reader or buffer.
@@ -4026,7 +4068,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionResponse;
         }
 
         /** Properties of a RetentionRule. */
@@ -4052,7 +4094,7 @@ export namespace mokv {
         }
 
         /** Represents a RetentionRule. */
-        class RetentionRule implements IRetentionRule {
+        class RetentionRule {
 
             /**
              * Constructs a new RetentionRule.
@@ -4061,29 +4103,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRetentionRule);
 
             /** RetentionRule prefix. */
-            public prefix: string;
+            prefix: string;
 
             /** RetentionRule versions. */
-            public versions: number;
+            versions: number;
 
             /** RetentionRule deletedMs. */
-            public deletedMs: number;
+            deletedMs: number;
 
             /** RetentionRule sinceRevision. */
-            public sinceRevision: number;
+            sinceRevision: number;
 
             /** RetentionRule sinceMs. */
-            public sinceMs: number;
+            sinceMs: number;
 
             /** RetentionRule bytes. */
-            public bytes: number;
+            bytes: number;
 
             /**
              * Creates a new RetentionRule instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RetentionRule instance
              */
-            public static create(properties?: mokv.v1.IRetentionRule): mokv.v1.RetentionRule;
+            static create(properties?: mokv.v1.IRetentionRule): mokv.v1.RetentionRule;
 
             /**
              * Encodes the specified RetentionRule message. Does not implicitly {@link mokv.v1.RetentionRule.verify|verify} messages.
@@ -4091,7 +4133,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRetentionRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRetentionRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RetentionRule message from the specified reader or buffer.
@@ -4101,7 +4143,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRule;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRule;
         }
 
         /** Properties of a SetRetentionRequest. */
@@ -4118,7 +4160,7 @@ export namespace mokv {
         }
 
         /** Represents a SetRetentionRequest. */
-        class SetRetentionRequest implements ISetRetentionRequest {
+        class SetRetentionRequest {
 
             /**
              * Constructs a new SetRetentionRequest.
@@ -4127,20 +4169,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetRetentionRequest);
 
             /** SetRetentionRequest prefix. */
-            public prefix: string;
+            prefix: string;
 
             /** SetRetentionRequest versions. */
-            public versions: number;
+            versions: number;
 
             /** SetRetentionRequest deletedMs. */
-            public deletedMs: number;
+            deletedMs: number;
 
             /**
              * Creates a new SetRetentionRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetRetentionRequest instance
              */
-            public static create(properties?: mokv.v1.ISetRetentionRequest): mokv.v1.SetRetentionRequest;
+            static create(properties?: mokv.v1.ISetRetentionRequest): mokv.v1.SetRetentionRequest;
 
             /**
              * Encodes the specified SetRetentionRequest message. Does not implicitly {@link mokv.v1.SetRetentionRequest.verify|verify} messages.
@@ -4148,7 +4190,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetRetentionRequest message from the specified reader or buffer.
@@ -4158,7 +4200,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetRetentionRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetRetentionRequest;
         }
 
         /** Properties of a PurgeRequest. */
@@ -4169,7 +4211,7 @@ export namespace mokv {
         }
 
         /** Represents a PurgeRequest. */
-        class PurgeRequest implements IPurgeRequest {
+        class PurgeRequest {
 
             /**
              * Constructs a new PurgeRequest.
@@ -4178,14 +4220,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPurgeRequest);
 
             /** PurgeRequest range. */
-            public range?: (mokv.v1.IKeyRange|null);
+            range?: (mokv.v1.IKeyRange|null);
 
             /**
              * Creates a new PurgeRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PurgeRequest instance
              */
-            public static create(properties?: mokv.v1.IPurgeRequest): mokv.v1.PurgeRequest;
+            static create(properties?: mokv.v1.IPurgeRequest): mokv.v1.PurgeRequest;
 
             /**
              * Encodes the specified PurgeRequest message. Does not implicitly {@link mokv.v1.PurgeRequest.verify|verify} messages.
@@ -4193,7 +4235,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPurgeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPurgeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PurgeRequest message from the specified reader or buffer.
@@ -4203,7 +4245,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PurgeRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PurgeRequest;
         }
 
         /** Properties of a ForgetResponse. */
@@ -4220,7 +4262,7 @@ export namespace mokv {
         }
 
         /** Represents a ForgetResponse. */
-        class ForgetResponse implements IForgetResponse {
+        class ForgetResponse {
 
             /**
              * Constructs a new ForgetResponse.
@@ -4229,20 +4271,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IForgetResponse);
 
             /** ForgetResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** ForgetResponse freedBytes. */
-            public freedBytes: number;
+            freedBytes: number;
 
             /** ForgetResponse compactedRevision. */
-            public compactedRevision: number;
+            compactedRevision: number;
 
             /**
              * Creates a new ForgetResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ForgetResponse instance
              */
-            public static create(properties?: mokv.v1.IForgetResponse): mokv.v1.ForgetResponse;
+            static create(properties?: mokv.v1.IForgetResponse): mokv.v1.ForgetResponse;
 
             /**
              * Encodes the specified ForgetResponse message. Does not implicitly {@link mokv.v1.ForgetResponse.verify|verify} messages.
@@ -4250,7 +4292,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForgetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IForgetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForgetResponse message from the specified reader or buffer.
@@ -4260,7 +4302,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForgetResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForgetResponse;
         }
 
         /** Properties of a StatusRequest. */
@@ -4274,7 +4316,7 @@ export namespace mokv {
         }
 
         /** Represents a StatusRequest. */
-        class StatusRequest implements IStatusRequest {
+        class StatusRequest {
 
             /**
              * Constructs a new StatusRequest.
@@ -4283,17 +4325,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStatusRequest);
 
             /** StatusRequest ofLeader. */
-            public ofLeader: boolean;
+            ofLeader: boolean;
 
             /** StatusRequest ofMember. */
-            public ofMember?: (string|null);
+            ofMember?: (string|null);
 
             /**
              * Creates a new StatusRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StatusRequest instance
              */
-            public static create(properties?: mokv.v1.IStatusRequest): mokv.v1.StatusRequest;
+            static create(properties?: mokv.v1.IStatusRequest): mokv.v1.StatusRequest;
 
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link mokv.v1.StatusRequest.verify|verify} messages.
@@ -4301,7 +4343,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatusRequest message from the specified reader or buffer.
@@ -4311,7 +4353,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusRequest;
         }
 
         /** Properties of a StatusResponse. */
@@ -4493,7 +4535,7 @@ export namespace mokv {
         }
 
         /** Represents a StatusResponse. */
-        class StatusResponse implements IStatusResponse {
+        class StatusResponse {
 
             /**
              * Constructs a new StatusResponse.
@@ -4502,185 +4544,185 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStatusResponse);
 
             /** StatusResponse nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** StatusResponse version. */
-            public version: string;
+            version: string;
 
             /** StatusResponse role. */
-            public role: string;
+            role: string;
 
             /** StatusResponse leaderId. */
-            public leaderId: string;
+            leaderId: string;
 
             /** StatusResponse leaderAddr. */
-            public leaderAddr: string;
+            leaderAddr: string;
 
             /** StatusResponse term. */
-            public term: number;
+            term: number;
 
             /** StatusResponse commitIndex. */
-            public commitIndex: number;
+            commitIndex: number;
 
             /** StatusResponse appliedIndex. */
-            public appliedIndex: number;
+            appliedIndex: number;
 
             /** StatusResponse lastIndex. */
-            public lastIndex: number;
+            lastIndex: number;
 
             /** StatusResponse servers. */
-            public servers: mokv.v1.IRaftServer[];
+            servers: mokv.v1.IRaftServer[];
 
             /** StatusResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** StatusResponse keys. */
-            public keys: number;
+            keys: number;
 
             /** StatusResponse storeBytes. */
-            public storeBytes: number;
+            storeBytes: number;
 
             /** StatusResponse logBytes. */
-            public logBytes: number;
+            logBytes: number;
 
             /** StatusResponse snapshotIndex. */
-            public snapshotIndex: number;
+            snapshotIndex: number;
 
             /** StatusResponse uptimeMs. */
-            public uptimeMs: number;
+            uptimeMs: number;
 
             /** StatusResponse certificateExpiryMs. */
-            public certificateExpiryMs: number;
+            certificateExpiryMs: number;
 
             /** StatusResponse configurationIndex. */
-            public configurationIndex: number;
+            configurationIndex: number;
 
             /** StatusResponse peers. */
-            public peers: mokv.v1.IPeerProgress[];
+            peers: mokv.v1.IPeerProgress[];
 
             /** StatusResponse leaderContactMs. */
-            public leaderContactMs?: (number|null);
+            leaderContactMs?: (number|null);
 
             /** StatusResponse ready. */
-            public ready: boolean;
+            ready: boolean;
 
             /** StatusResponse drained. */
-            public drained: boolean;
+            drained: boolean;
 
             /** StatusResponse rssBytes. */
-            public rssBytes: number;
+            rssBytes: number;
 
             /** StatusResponse storeBytesMax. */
-            public storeBytesMax: number;
+            storeBytesMax: number;
 
             /** StatusResponse compactedRevision. */
-            public compactedRevision: number;
+            compactedRevision: number;
 
             /** StatusResponse operationsPerSecond. */
-            public operationsPerSecond: number;
+            operationsPerSecond: number;
 
             /** StatusResponse clusterId. */
-            public clusterId: string;
+            clusterId: string;
 
             /** StatusResponse clusterVersion. */
-            public clusterVersion: number;
+            clusterVersion: number;
 
             /** StatusResponse blank. */
-            public blank: boolean;
+            blank: boolean;
 
             /** StatusResponse accessRules. */
-            public accessRules?: (mokv.v1.IAccessRules|null);
+            accessRules?: (mokv.v1.IAccessRules|null);
 
             /** StatusResponse auditFailure. */
-            public auditFailure: string;
+            auditFailure: string;
 
             /** StatusResponse revocations. */
-            public revocations?: (mokv.v1.IRevocationLists|null);
+            revocations?: (mokv.v1.IRevocationLists|null);
 
             /** StatusResponse certificates. */
-            public certificates: mokv.v1.ICertificateInfo[];
+            certificates: mokv.v1.ICertificateInfo[];
 
             /** StatusResponse tlsFiles. */
-            public tlsFiles: mokv.v1.ITlsFiles[];
+            tlsFiles: mokv.v1.ITlsFiles[];
 
             /** StatusResponse backup. */
-            public backup?: (mokv.v1.IBackupStatus|null);
+            backup?: (mokv.v1.IBackupStatus|null);
 
             /** StatusResponse commit. */
-            public commit: string;
+            commit: string;
 
             /** StatusResponse alarms. */
-            public alarms: mokv.v1.IAlarm[];
+            alarms: mokv.v1.IAlarm[];
 
             /** StatusResponse electionTimeoutMs. */
-            public electionTimeoutMs: number;
+            electionTimeoutMs: number;
 
             /** StatusResponse ownElectionTimeoutMs. */
-            public ownElectionTimeoutMs: number;
+            ownElectionTimeoutMs: number;
 
             /** StatusResponse behind. */
-            public behind?: (boolean|null);
+            behind?: (boolean|null);
 
             /** StatusResponse lagMs. */
-            public lagMs?: (number|null);
+            lagMs?: (number|null);
 
             /** StatusResponse wallClockMs. */
-            public wallClockMs?: (number|null);
+            wallClockMs?: (number|null);
 
             /** StatusResponse storeClockMs. */
-            public storeClockMs?: (number|null);
+            storeClockMs?: (number|null);
 
             /** StatusResponse memory. */
-            public memory?: (mokv.v1.IMemoryUsage|null);
+            memory?: (mokv.v1.IMemoryUsage|null);
 
             /** StatusResponse clients. */
-            public clients?: (mokv.v1.IClientUsage|null);
+            clients?: (mokv.v1.IClientUsage|null);
 
             /** StatusResponse notReadyReason. */
-            public notReadyReason?: (string|null);
+            notReadyReason?: (string|null);
 
             /** StatusResponse gossipKeys. */
-            public gossipKeys?: (mokv.v1.IGossipKeys|null);
+            gossipKeys?: (mokv.v1.IGossipKeys|null);
 
             /** StatusResponse clusterVersionMax. */
-            public clusterVersionMax?: (number|null);
+            clusterVersionMax?: (number|null);
 
             /** StatusResponse managed. */
-            public managed?: (boolean|null);
+            managed?: (boolean|null);
 
             /** StatusResponse uncoveredHost. */
-            public uncoveredHost: string;
+            uncoveredHost: string;
 
             /** StatusResponse nodeVersion. */
-            public nodeVersion?: (string|null);
+            nodeVersion?: (string|null);
 
             /** StatusResponse backupCoverage. */
-            public backupCoverage?: (mokv.v1.IBackupCoverage|null);
+            backupCoverage?: (mokv.v1.IBackupCoverage|null);
 
             /** StatusResponse auditedPrefixes. */
-            public auditedPrefixes?: (mokv.v1.IAuditedPrefixes|null);
+            auditedPrefixes?: (mokv.v1.IAuditedPrefixes|null);
 
             /** StatusResponse caKeyWarning. */
-            public caKeyWarning?: (string|null);
+            caKeyWarning?: (string|null);
 
             /** StatusResponse rotation. */
-            public rotation?: (mokv.v1.IRotationProgress|null);
+            rotation?: (mokv.v1.IRotationProgress|null);
 
             /** StatusResponse sharedState. */
-            public sharedState?: (mokv.v1.ISharedState|null);
+            sharedState?: (mokv.v1.ISharedState|null);
 
             /** StatusResponse lookups. */
-            public lookups?: (mokv.v1.ILookups|null);
+            lookups?: (mokv.v1.ILookups|null);
 
             /** StatusResponse versionHold. */
-            public versionHold?: (mokv.v1.IVersionHold|null);
+            versionHold?: (mokv.v1.IVersionHold|null);
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StatusResponse instance
              */
-            public static create(properties?: mokv.v1.IStatusResponse): mokv.v1.StatusResponse;
+            static create(properties?: mokv.v1.IStatusResponse): mokv.v1.StatusResponse;
 
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link mokv.v1.StatusResponse.verify|verify} messages.
@@ -4688,7 +4730,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatusResponse message from the specified reader or buffer.
@@ -4698,7 +4740,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
         }
 
         /** Properties of a VersionHold. */
@@ -4712,7 +4754,7 @@ export namespace mokv {
         }
 
         /** Represents a VersionHold. */
-        class VersionHold implements IVersionHold {
+        class VersionHold {
 
             /**
              * Constructs a new VersionHold.
@@ -4721,17 +4763,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IVersionHold);
 
             /** VersionHold members. */
-            public members: string[];
+            members: string[];
 
             /** VersionHold release. */
-            public release: string;
+            release: string;
 
             /**
              * Creates a new VersionHold instance using the specified properties.
              * @param [properties] Properties to set
              * @returns VersionHold instance
              */
-            public static create(properties?: mokv.v1.IVersionHold): mokv.v1.VersionHold;
+            static create(properties?: mokv.v1.IVersionHold): mokv.v1.VersionHold;
 
             /**
              * Encodes the specified VersionHold message. Does not implicitly {@link mokv.v1.VersionHold.verify|verify} messages.
@@ -4739,7 +4781,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IVersionHold, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IVersionHold, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a VersionHold message from the specified reader or buffer.
@@ -4749,7 +4791,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionHold;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionHold;
         }
 
         /** Properties of a Lookups. */
@@ -4760,7 +4802,7 @@ export namespace mokv {
         }
 
         /** Represents a Lookups. */
-        class Lookups implements ILookups {
+        class Lookups {
 
             /**
              * Constructs a new Lookups.
@@ -4769,14 +4811,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ILookups);
 
             /** Lookups failed. */
-            public failed: mokv.v1.IFailedLookup[];
+            failed: mokv.v1.IFailedLookup[];
 
             /**
              * Creates a new Lookups instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Lookups instance
              */
-            public static create(properties?: mokv.v1.ILookups): mokv.v1.Lookups;
+            static create(properties?: mokv.v1.ILookups): mokv.v1.Lookups;
 
             /**
              * Encodes the specified Lookups message. Does not implicitly {@link mokv.v1.Lookups.verify|verify} messages.
@@ -4784,7 +4826,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILookups, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILookups, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Lookups message from the specified reader or buffer.
@@ -4794,7 +4836,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lookups;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lookups;
         }
 
         /** Properties of a FailedLookup. */
@@ -4808,7 +4850,7 @@ export namespace mokv {
         }
 
         /** Represents a FailedLookup. */
-        class FailedLookup implements IFailedLookup {
+        class FailedLookup {
 
             /**
              * Constructs a new FailedLookup.
@@ -4817,17 +4859,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IFailedLookup);
 
             /** FailedLookup host. */
-            public host: string;
+            host: string;
 
             /** FailedLookup reason. */
-            public reason: string;
+            reason: string;
 
             /**
              * Creates a new FailedLookup instance using the specified properties.
              * @param [properties] Properties to set
              * @returns FailedLookup instance
              */
-            public static create(properties?: mokv.v1.IFailedLookup): mokv.v1.FailedLookup;
+            static create(properties?: mokv.v1.IFailedLookup): mokv.v1.FailedLookup;
 
             /**
              * Encodes the specified FailedLookup message. Does not implicitly {@link mokv.v1.FailedLookup.verify|verify} messages.
@@ -4835,7 +4877,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFailedLookup, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IFailedLookup, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a FailedLookup message from the specified reader or buffer.
@@ -4845,7 +4887,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FailedLookup;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FailedLookup;
         }
 
         /** Properties of a SharedState. */
@@ -4859,7 +4901,7 @@ export namespace mokv {
         }
 
         /** Represents a SharedState. */
-        class SharedState implements ISharedState {
+        class SharedState {
 
             /**
              * Constructs a new SharedState.
@@ -4868,17 +4910,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISharedState);
 
             /** SharedState policy. */
-            public policy?: (mokv.v1.SharedState.ICopy|null);
+            policy?: (mokv.v1.SharedState.ICopy|null);
 
             /** SharedState gossipKeys. */
-            public gossipKeys?: (mokv.v1.SharedState.ICopy|null);
+            gossipKeys?: (mokv.v1.SharedState.ICopy|null);
 
             /**
              * Creates a new SharedState instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SharedState instance
              */
-            public static create(properties?: mokv.v1.ISharedState): mokv.v1.SharedState;
+            static create(properties?: mokv.v1.ISharedState): mokv.v1.SharedState;
 
             /**
              * Encodes the specified SharedState message. Does not implicitly {@link mokv.v1.SharedState.verify|verify} messages.
@@ -4886,7 +4928,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISharedState, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISharedState, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SharedState message from the specified reader or buffer.
@@ -4896,7 +4938,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState;
         }
 
         namespace SharedState {
@@ -4912,7 +4954,7 @@ export namespace mokv {
             }
 
             /** Represents a Copy. */
-            class Copy implements ICopy {
+            class Copy {
 
                 /**
                  * Constructs a new Copy.
@@ -4921,17 +4963,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.SharedState.ICopy);
 
                 /** Copy state. */
-                public state: string;
+                state: string;
 
                 /** Copy version. */
-                public version: number;
+                version: number;
 
                 /**
                  * Creates a new Copy instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Copy instance
                  */
-                public static create(properties?: mokv.v1.SharedState.ICopy): mokv.v1.SharedState.Copy;
+                static create(properties?: mokv.v1.SharedState.ICopy): mokv.v1.SharedState.Copy;
 
                 /**
                  * Encodes the specified Copy message. Does not implicitly {@link mokv.v1.SharedState.Copy.verify|verify} messages.
@@ -4939,7 +4981,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.SharedState.ICopy, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.SharedState.ICopy, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Copy message from the specified reader or buffer.
@@ -4949,7 +4991,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState.Copy;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SharedState.Copy;
             }
         }
 
@@ -4967,7 +5009,7 @@ export namespace mokv {
         }
 
         /** Represents a RotationProgress. */
-        class RotationProgress implements IRotationProgress {
+        class RotationProgress {
 
             /**
              * Constructs a new RotationProgress.
@@ -4976,20 +5018,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRotationProgress);
 
             /** RotationProgress step. */
-            public step: string;
+            step: string;
 
             /** RotationProgress newFingerprint. */
-            public newFingerprint: string;
+            newFingerprint: string;
 
             /** RotationProgress failure. */
-            public failure: string;
+            failure: string;
 
             /**
              * Creates a new RotationProgress instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RotationProgress instance
              */
-            public static create(properties?: mokv.v1.IRotationProgress): mokv.v1.RotationProgress;
+            static create(properties?: mokv.v1.IRotationProgress): mokv.v1.RotationProgress;
 
             /**
              * Encodes the specified RotationProgress message. Does not implicitly {@link mokv.v1.RotationProgress.verify|verify} messages.
@@ -4997,7 +5039,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationProgress, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRotationProgress, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationProgress message from the specified reader or buffer.
@@ -5007,7 +5049,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationProgress;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationProgress;
         }
 
         /** Properties of a GossipKeys. */
@@ -5018,7 +5060,7 @@ export namespace mokv {
         }
 
         /** Represents a GossipKeys. */
-        class GossipKeys implements IGossipKeys {
+        class GossipKeys {
 
             /**
              * Constructs a new GossipKeys.
@@ -5027,14 +5069,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IGossipKeys);
 
             /** GossipKeys fingerprints. */
-            public fingerprints: string[];
+            fingerprints: string[];
 
             /**
              * Creates a new GossipKeys instance using the specified properties.
              * @param [properties] Properties to set
              * @returns GossipKeys instance
              */
-            public static create(properties?: mokv.v1.IGossipKeys): mokv.v1.GossipKeys;
+            static create(properties?: mokv.v1.IGossipKeys): mokv.v1.GossipKeys;
 
             /**
              * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.GossipKeys.verify|verify} messages.
@@ -5042,7 +5084,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GossipKeys message from the specified reader or buffer.
@@ -5052,7 +5094,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GossipKeys;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GossipKeys;
         }
 
         /** Properties of a MemoryUsage. */
@@ -5078,7 +5120,7 @@ export namespace mokv {
         }
 
         /** Represents a MemoryUsage. */
-        class MemoryUsage implements IMemoryUsage {
+        class MemoryUsage {
 
             /**
              * Constructs a new MemoryUsage.
@@ -5087,29 +5129,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IMemoryUsage);
 
             /** MemoryUsage poolBytes. */
-            public poolBytes: number;
+            poolBytes: number;
 
             /** MemoryUsage consumers. */
-            public consumers: mokv.v1.IMemoryConsumer[];
+            consumers: mokv.v1.IMemoryConsumer[];
 
             /** MemoryUsage queues. */
-            public queues: mokv.v1.ICallQueue[];
+            queues: mokv.v1.ICallQueue[];
 
             /** MemoryUsage clientRejections. */
-            public clientRejections: number;
+            clientRejections: number;
 
             /** MemoryUsage cancelledReaders. */
-            public cancelledReaders: number;
+            cancelledReaders: number;
 
             /** MemoryUsage applyPausedMs. */
-            public applyPausedMs: number;
+            applyPausedMs: number;
 
             /**
              * Creates a new MemoryUsage instance using the specified properties.
              * @param [properties] Properties to set
              * @returns MemoryUsage instance
              */
-            public static create(properties?: mokv.v1.IMemoryUsage): mokv.v1.MemoryUsage;
+            static create(properties?: mokv.v1.IMemoryUsage): mokv.v1.MemoryUsage;
 
             /**
              * Encodes the specified MemoryUsage message. Does not implicitly {@link mokv.v1.MemoryUsage.verify|verify} messages.
@@ -5117,7 +5159,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IMemoryUsage, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MemoryUsage message from the specified reader or buffer.
@@ -5127,7 +5169,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryUsage;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryUsage;
         }
 
         /** Properties of a MemoryConsumer. */
@@ -5144,7 +5186,7 @@ export namespace mokv {
         }
 
         /** Represents a MemoryConsumer. */
-        class MemoryConsumer implements IMemoryConsumer {
+        class MemoryConsumer {
 
             /**
              * Constructs a new MemoryConsumer.
@@ -5153,20 +5195,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IMemoryConsumer);
 
             /** MemoryConsumer name. */
-            public name: string;
+            name: string;
 
             /** MemoryConsumer usedBytes. */
-            public usedBytes: number;
+            usedBytes: number;
 
             /** MemoryConsumer limitBytes. */
-            public limitBytes: number;
+            limitBytes: number;
 
             /**
              * Creates a new MemoryConsumer instance using the specified properties.
              * @param [properties] Properties to set
              * @returns MemoryConsumer instance
              */
-            public static create(properties?: mokv.v1.IMemoryConsumer): mokv.v1.MemoryConsumer;
+            static create(properties?: mokv.v1.IMemoryConsumer): mokv.v1.MemoryConsumer;
 
             /**
              * Encodes the specified MemoryConsumer message. Does not implicitly {@link mokv.v1.MemoryConsumer.verify|verify} messages.
@@ -5174,7 +5216,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMemoryConsumer, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IMemoryConsumer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MemoryConsumer message from the specified reader or buffer.
@@ -5184,7 +5226,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryConsumer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MemoryConsumer;
         }
 
         /** Properties of a CallQueue. */
@@ -5207,7 +5249,7 @@ export namespace mokv {
         }
 
         /** Represents a CallQueue. */
-        class CallQueue implements ICallQueue {
+        class CallQueue {
 
             /**
              * Constructs a new CallQueue.
@@ -5216,26 +5258,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICallQueue);
 
             /** CallQueue name. */
-            public name: string;
+            name: string;
 
             /** CallQueue usedBytes. */
-            public usedBytes: number;
+            usedBytes: number;
 
             /** CallQueue waiting. */
-            public waiting: number;
+            waiting: number;
 
             /** CallQueue rejections. */
-            public rejections: number;
+            rejections: number;
 
             /** CallQueue stalls. */
-            public stalls: number;
+            stalls: number;
 
             /**
              * Creates a new CallQueue instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CallQueue instance
              */
-            public static create(properties?: mokv.v1.ICallQueue): mokv.v1.CallQueue;
+            static create(properties?: mokv.v1.ICallQueue): mokv.v1.CallQueue;
 
             /**
              * Encodes the specified CallQueue message. Does not implicitly {@link mokv.v1.CallQueue.verify|verify} messages.
@@ -5243,7 +5285,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICallQueue, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICallQueue, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CallQueue message from the specified reader or buffer.
@@ -5253,7 +5295,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CallQueue;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CallQueue;
         }
 
         /** Properties of a ClientUsage. */
@@ -5276,7 +5318,7 @@ export namespace mokv {
         }
 
         /** Represents a ClientUsage. */
-        class ClientUsage implements IClientUsage {
+        class ClientUsage {
 
             /**
              * Constructs a new ClientUsage.
@@ -5285,26 +5327,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClientUsage);
 
             /** ClientUsage connections. */
-            public connections: number;
+            connections: number;
 
             /** ClientUsage streams. */
-            public streams: number;
+            streams: number;
 
             /** ClientUsage watches. */
-            public watches: number;
+            watches: number;
 
             /** ClientUsage leases. */
-            public leases: number;
+            leases: number;
 
             /** ClientUsage pendingWrites. */
-            public pendingWrites: number;
+            pendingWrites: number;
 
             /**
              * Creates a new ClientUsage instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClientUsage instance
              */
-            public static create(properties?: mokv.v1.IClientUsage): mokv.v1.ClientUsage;
+            static create(properties?: mokv.v1.IClientUsage): mokv.v1.ClientUsage;
 
             /**
              * Encodes the specified ClientUsage message. Does not implicitly {@link mokv.v1.ClientUsage.verify|verify} messages.
@@ -5312,7 +5354,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClientUsage, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientUsage message from the specified reader or buffer.
@@ -5322,7 +5364,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientUsage;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientUsage;
         }
 
         /** Properties of an Alarm. */
@@ -5348,7 +5390,7 @@ export namespace mokv {
         }
 
         /** Represents an Alarm. */
-        class Alarm implements IAlarm {
+        class Alarm {
 
             /**
              * Constructs a new Alarm.
@@ -5357,29 +5399,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IAlarm);
 
             /** Alarm kind. */
-            public kind: string;
+            kind: string;
 
             /** Alarm subject. */
-            public subject: string;
+            subject: string;
 
             /** Alarm severity. */
-            public severity: string;
+            severity: string;
 
             /** Alarm message. */
-            public message: string;
+            message: string;
 
             /** Alarm remedy. */
-            public remedy: string;
+            remedy: string;
 
             /** Alarm sinceMs. */
-            public sinceMs: number;
+            sinceMs: number;
 
             /**
              * Creates a new Alarm instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Alarm instance
              */
-            public static create(properties?: mokv.v1.IAlarm): mokv.v1.Alarm;
+            static create(properties?: mokv.v1.IAlarm): mokv.v1.Alarm;
 
             /**
              * Encodes the specified Alarm message. Does not implicitly {@link mokv.v1.Alarm.verify|verify} messages.
@@ -5387,7 +5429,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAlarm, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAlarm, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Alarm message from the specified reader or buffer.
@@ -5397,7 +5439,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Alarm;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Alarm;
         }
 
         /** Properties of a BackupStatus. */
@@ -5420,7 +5462,7 @@ export namespace mokv {
         }
 
         /** Represents a BackupStatus. */
-        class BackupStatus implements IBackupStatus {
+        class BackupStatus {
 
             /**
              * Constructs a new BackupStatus.
@@ -5429,26 +5471,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBackupStatus);
 
             /** BackupStatus intervalMs. */
-            public intervalMs: number;
+            intervalMs: number;
 
             /** BackupStatus lastSuccessMs. */
-            public lastSuccessMs: number;
+            lastSuccessMs: number;
 
             /** BackupStatus lastSuccessNode. */
-            public lastSuccessNode: string;
+            lastSuccessNode: string;
 
             /** BackupStatus failure. */
-            public failure: string;
+            failure: string;
 
             /** BackupStatus failingNodes. */
-            public failingNodes: string[];
+            failingNodes: string[];
 
             /**
              * Creates a new BackupStatus instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BackupStatus instance
              */
-            public static create(properties?: mokv.v1.IBackupStatus): mokv.v1.BackupStatus;
+            static create(properties?: mokv.v1.IBackupStatus): mokv.v1.BackupStatus;
 
             /**
              * Encodes the specified BackupStatus message. Does not implicitly {@link mokv.v1.BackupStatus.verify|verify} messages.
@@ -5456,7 +5498,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBackupStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupStatus message from the specified reader or buffer.
@@ -5466,7 +5508,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupStatus;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupStatus;
         }
 
         /** Properties of a BackupCoverage. */
@@ -5483,7 +5525,7 @@ export namespace mokv {
         }
 
         /** Represents a BackupCoverage. */
-        class BackupCoverage implements IBackupCoverage {
+        class BackupCoverage {
 
             /**
              * Constructs a new BackupCoverage.
@@ -5492,20 +5534,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBackupCoverage);
 
             /** BackupCoverage members. */
-            public members: mokv.v1.IBackupMember[];
+            members: mokv.v1.IBackupMember[];
 
             /** BackupCoverage dismissed. */
-            public dismissed: boolean;
+            dismissed: boolean;
 
             /** BackupCoverage restored. */
-            public restored: boolean;
+            restored: boolean;
 
             /**
              * Creates a new BackupCoverage instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BackupCoverage instance
              */
-            public static create(properties?: mokv.v1.IBackupCoverage): mokv.v1.BackupCoverage;
+            static create(properties?: mokv.v1.IBackupCoverage): mokv.v1.BackupCoverage;
 
             /**
              * Encodes the specified BackupCoverage message. Does not implicitly {@link mokv.v1.BackupCoverage.verify|verify} messages.
@@ -5513,7 +5555,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupCoverage, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBackupCoverage, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupCoverage message from the specified reader or buffer.
@@ -5523,7 +5565,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupCoverage;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupCoverage;
         }
 
         /** Properties of a BackupMember. */
@@ -5537,7 +5579,7 @@ export namespace mokv {
         }
 
         /** Represents a BackupMember. */
-        class BackupMember implements IBackupMember {
+        class BackupMember {
 
             /**
              * Constructs a new BackupMember.
@@ -5546,17 +5588,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBackupMember);
 
             /** BackupMember id. */
-            public id: string;
+            id: string;
 
             /** BackupMember settings. */
-            public settings: string[];
+            settings: string[];
 
             /**
              * Creates a new BackupMember instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BackupMember instance
              */
-            public static create(properties?: mokv.v1.IBackupMember): mokv.v1.BackupMember;
+            static create(properties?: mokv.v1.IBackupMember): mokv.v1.BackupMember;
 
             /**
              * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.BackupMember.verify|verify} messages.
@@ -5564,7 +5606,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupMember message from the specified reader or buffer.
@@ -5574,7 +5616,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupMember;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupMember;
         }
 
         /** Properties of an AuditedPrefixes. */
@@ -5588,7 +5630,7 @@ export namespace mokv {
         }
 
         /** Represents an AuditedPrefixes. */
-        class AuditedPrefixes implements IAuditedPrefixes {
+        class AuditedPrefixes {
 
             /**
              * Constructs a new AuditedPrefixes.
@@ -5597,17 +5639,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IAuditedPrefixes);
 
             /** AuditedPrefixes reads. */
-            public reads: string[];
+            reads: string[];
 
             /** AuditedPrefixes writes. */
-            public writes: string[];
+            writes: string[];
 
             /**
              * Creates a new AuditedPrefixes instance using the specified properties.
              * @param [properties] Properties to set
              * @returns AuditedPrefixes instance
              */
-            public static create(properties?: mokv.v1.IAuditedPrefixes): mokv.v1.AuditedPrefixes;
+            static create(properties?: mokv.v1.IAuditedPrefixes): mokv.v1.AuditedPrefixes;
 
             /**
              * Encodes the specified AuditedPrefixes message. Does not implicitly {@link mokv.v1.AuditedPrefixes.verify|verify} messages.
@@ -5615,7 +5657,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAuditedPrefixes, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAuditedPrefixes, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AuditedPrefixes message from the specified reader or buffer.
@@ -5625,7 +5667,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AuditedPrefixes;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AuditedPrefixes;
         }
 
         /** Properties of a TlsFiles. */
@@ -5645,7 +5687,7 @@ export namespace mokv {
         }
 
         /** Represents a TlsFiles. */
-        class TlsFiles implements ITlsFiles {
+        class TlsFiles {
 
             /**
              * Constructs a new TlsFiles.
@@ -5654,23 +5696,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITlsFiles);
 
             /** TlsFiles use. */
-            public use: string;
+            use: string;
 
             /** TlsFiles refusal. */
-            public refusal: string;
+            refusal: string;
 
             /** TlsFiles authorities. */
-            public authorities: string[];
+            authorities: string[];
 
             /** TlsFiles issuer. */
-            public issuer: string;
+            issuer: string;
 
             /**
              * Creates a new TlsFiles instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TlsFiles instance
              */
-            public static create(properties?: mokv.v1.ITlsFiles): mokv.v1.TlsFiles;
+            static create(properties?: mokv.v1.ITlsFiles): mokv.v1.TlsFiles;
 
             /**
              * Encodes the specified TlsFiles message. Does not implicitly {@link mokv.v1.TlsFiles.verify|verify} messages.
@@ -5678,7 +5720,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITlsFiles, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITlsFiles, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TlsFiles message from the specified reader or buffer.
@@ -5688,7 +5730,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TlsFiles;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TlsFiles;
         }
 
         /** Properties of a RevocationLists. */
@@ -5705,7 +5747,7 @@ export namespace mokv {
         }
 
         /** Represents a RevocationLists. */
-        class RevocationLists implements IRevocationLists {
+        class RevocationLists {
 
             /**
              * Constructs a new RevocationLists.
@@ -5714,20 +5756,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevocationLists);
 
             /** RevocationLists digest. */
-            public digest: string;
+            digest: string;
 
             /** RevocationLists dueMs. */
-            public dueMs: number;
+            dueMs: number;
 
             /** RevocationLists refusal. */
-            public refusal: string;
+            refusal: string;
 
             /**
              * Creates a new RevocationLists instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevocationLists instance
              */
-            public static create(properties?: mokv.v1.IRevocationLists): mokv.v1.RevocationLists;
+            static create(properties?: mokv.v1.IRevocationLists): mokv.v1.RevocationLists;
 
             /**
              * Encodes the specified RevocationLists message. Does not implicitly {@link mokv.v1.RevocationLists.verify|verify} messages.
@@ -5735,7 +5777,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationLists, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevocationLists, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevocationLists message from the specified reader or buffer.
@@ -5745,7 +5787,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevocationLists;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevocationLists;
         }
 
         /** Properties of an AccessRules. */
@@ -5762,7 +5804,7 @@ export namespace mokv {
         }
 
         /** Represents an AccessRules. */
-        class AccessRules implements IAccessRules {
+        class AccessRules {
 
             /**
              * Constructs a new AccessRules.
@@ -5771,20 +5813,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IAccessRules);
 
             /** AccessRules digest. */
-            public digest: string;
+            digest: string;
 
             /** AccessRules refusal. */
-            public refusal: string;
+            refusal: string;
 
             /** AccessRules hasAdmin. */
-            public hasAdmin: boolean;
+            hasAdmin: boolean;
 
             /**
              * Creates a new AccessRules instance using the specified properties.
              * @param [properties] Properties to set
              * @returns AccessRules instance
              */
-            public static create(properties?: mokv.v1.IAccessRules): mokv.v1.AccessRules;
+            static create(properties?: mokv.v1.IAccessRules): mokv.v1.AccessRules;
 
             /**
              * Encodes the specified AccessRules message. Does not implicitly {@link mokv.v1.AccessRules.verify|verify} messages.
@@ -5792,7 +5834,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRules, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAccessRules, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AccessRules message from the specified reader or buffer.
@@ -5802,7 +5844,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AccessRules;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AccessRules;
         }
 
         /** Properties of a PeerProgress. */
@@ -5837,7 +5879,7 @@ export namespace mokv {
         }
 
         /** Represents a PeerProgress. */
-        class PeerProgress implements IPeerProgress {
+        class PeerProgress {
 
             /**
              * Constructs a new PeerProgress.
@@ -5846,38 +5888,38 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPeerProgress);
 
             /** PeerProgress id. */
-            public id: string;
+            id: string;
 
             /** PeerProgress state. */
-            public state: string;
+            state: string;
 
             /** PeerProgress matchIndex. */
-            public matchIndex: number;
+            matchIndex: number;
 
             /** PeerProgress nextIndex. */
-            public nextIndex: number;
+            nextIndex: number;
 
             /** PeerProgress inFlight. */
-            public inFlight: number;
+            inFlight: number;
 
             /** PeerProgress lastContactMs. */
-            public lastContactMs?: (number|null);
+            lastContactMs?: (number|null);
 
             /** PeerProgress withholdsVote. */
-            public withholdsVote: boolean;
+            withholdsVote: boolean;
 
             /** PeerProgress behind. */
-            public behind?: (boolean|null);
+            behind?: (boolean|null);
 
             /** PeerProgress lagMs. */
-            public lagMs?: (number|null);
+            lagMs?: (number|null);
 
             /**
              * Creates a new PeerProgress instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PeerProgress instance
              */
-            public static create(properties?: mokv.v1.IPeerProgress): mokv.v1.PeerProgress;
+            static create(properties?: mokv.v1.IPeerProgress): mokv.v1.PeerProgress;
 
             /**
              * Encodes the specified PeerProgress message. Does not implicitly {@link mokv.v1.PeerProgress.verify|verify} messages.
@@ -5885,7 +5927,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPeerProgress, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPeerProgress, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PeerProgress message from the specified reader or buffer.
@@ -5895,7 +5937,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PeerProgress;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PeerProgress;
         }
 
         /** Properties of a RaftServer. */
@@ -5921,7 +5963,7 @@ export namespace mokv {
         }
 
         /** Represents a RaftServer. */
-        class RaftServer implements IRaftServer {
+        class RaftServer {
 
             /**
              * Constructs a new RaftServer.
@@ -5930,29 +5972,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRaftServer);
 
             /** RaftServer id. */
-            public id: string;
+            id: string;
 
             /** RaftServer addr. */
-            public addr: string;
+            addr: string;
 
             /** RaftServer voter. */
-            public voter: boolean;
+            voter: boolean;
 
             /** RaftServer clientAddr. */
-            public clientAddr: string;
+            clientAddr: string;
 
             /** RaftServer state. */
-            public state?: (string|null);
+            state?: (string|null);
 
             /** RaftServer awaitsPromotion. */
-            public awaitsPromotion?: (boolean|null);
+            awaitsPromotion?: (boolean|null);
 
             /**
              * Creates a new RaftServer instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RaftServer instance
              */
-            public static create(properties?: mokv.v1.IRaftServer): mokv.v1.RaftServer;
+            static create(properties?: mokv.v1.IRaftServer): mokv.v1.RaftServer;
 
             /**
              * Encodes the specified RaftServer message. Does not implicitly {@link mokv.v1.RaftServer.verify|verify} messages.
@@ -5960,7 +6002,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftServer, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRaftServer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftServer message from the specified reader or buffer.
@@ -5970,7 +6012,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftServer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftServer;
         }
 
         /** Properties of an AddMemberRequest. */
@@ -5990,7 +6032,7 @@ export namespace mokv {
         }
 
         /** Represents an AddMemberRequest. */
-        class AddMemberRequest implements IAddMemberRequest {
+        class AddMemberRequest {
 
             /**
              * Constructs a new AddMemberRequest.
@@ -5999,23 +6041,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IAddMemberRequest);
 
             /** AddMemberRequest id. */
-            public id: string;
+            id: string;
 
             /** AddMemberRequest addr. */
-            public addr: string;
+            addr: string;
 
             /** AddMemberRequest nonVoter. */
-            public nonVoter: boolean;
+            nonVoter: boolean;
 
             /** AddMemberRequest waitMs. */
-            public waitMs: number;
+            waitMs: number;
 
             /**
              * Creates a new AddMemberRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns AddMemberRequest instance
              */
-            public static create(properties?: mokv.v1.IAddMemberRequest): mokv.v1.AddMemberRequest;
+            static create(properties?: mokv.v1.IAddMemberRequest): mokv.v1.AddMemberRequest;
 
             /**
              * Encodes the specified AddMemberRequest message. Does not implicitly {@link mokv.v1.AddMemberRequest.verify|verify} messages.
@@ -6023,7 +6065,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAddMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AddMemberRequest message from the specified reader or buffer.
@@ -6033,7 +6075,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AddMemberRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AddMemberRequest;
         }
 
         /** Properties of an AddMemberResponse. */
@@ -6041,7 +6083,7 @@ export namespace mokv {
         }
 
         /** Represents an AddMemberResponse. */
-        class AddMemberResponse implements IAddMemberResponse {
+        class AddMemberResponse {
 
             /**
              * Constructs a new AddMemberResponse.
@@ -6054,7 +6096,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns AddMemberResponse instance
              */
-            public static create(properties?: mokv.v1.IAddMemberResponse): mokv.v1.AddMemberResponse;
+            static create(properties?: mokv.v1.IAddMemberResponse): mokv.v1.AddMemberResponse;
 
             /**
              * Encodes the specified AddMemberResponse message. Does not implicitly {@link mokv.v1.AddMemberResponse.verify|verify} messages.
@@ -6062,7 +6104,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAddMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAddMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AddMemberResponse message from the specified reader or buffer.
@@ -6072,7 +6114,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AddMemberResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AddMemberResponse;
         }
 
         /** Properties of a PromoteMemberRequest. */
@@ -6083,7 +6125,7 @@ export namespace mokv {
         }
 
         /** Represents a PromoteMemberRequest. */
-        class PromoteMemberRequest implements IPromoteMemberRequest {
+        class PromoteMemberRequest {
 
             /**
              * Constructs a new PromoteMemberRequest.
@@ -6092,14 +6134,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPromoteMemberRequest);
 
             /** PromoteMemberRequest id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new PromoteMemberRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PromoteMemberRequest instance
              */
-            public static create(properties?: mokv.v1.IPromoteMemberRequest): mokv.v1.PromoteMemberRequest;
+            static create(properties?: mokv.v1.IPromoteMemberRequest): mokv.v1.PromoteMemberRequest;
 
             /**
              * Encodes the specified PromoteMemberRequest message. Does not implicitly {@link mokv.v1.PromoteMemberRequest.verify|verify} messages.
@@ -6107,7 +6149,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPromoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PromoteMemberRequest message from the specified reader or buffer.
@@ -6117,7 +6159,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PromoteMemberRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PromoteMemberRequest;
         }
 
         /** Properties of a PromoteMemberResponse. */
@@ -6125,7 +6167,7 @@ export namespace mokv {
         }
 
         /** Represents a PromoteMemberResponse. */
-        class PromoteMemberResponse implements IPromoteMemberResponse {
+        class PromoteMemberResponse {
 
             /**
              * Constructs a new PromoteMemberResponse.
@@ -6138,7 +6180,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns PromoteMemberResponse instance
              */
-            public static create(properties?: mokv.v1.IPromoteMemberResponse): mokv.v1.PromoteMemberResponse;
+            static create(properties?: mokv.v1.IPromoteMemberResponse): mokv.v1.PromoteMemberResponse;
 
             /**
              * Encodes the specified PromoteMemberResponse message. Does not implicitly {@link mokv.v1.PromoteMemberResponse.verify|verify} messages.
@@ -6146,7 +6188,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPromoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPromoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PromoteMemberResponse message from the specified reader or buffer.
@@ -6156,7 +6198,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PromoteMemberResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PromoteMemberResponse;
         }
 
         /** Properties of a DemoteMemberRequest. */
@@ -6167,7 +6209,7 @@ export namespace mokv {
         }
 
         /** Represents a DemoteMemberRequest. */
-        class DemoteMemberRequest implements IDemoteMemberRequest {
+        class DemoteMemberRequest {
 
             /**
              * Constructs a new DemoteMemberRequest.
@@ -6176,14 +6218,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDemoteMemberRequest);
 
             /** DemoteMemberRequest id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new DemoteMemberRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DemoteMemberRequest instance
              */
-            public static create(properties?: mokv.v1.IDemoteMemberRequest): mokv.v1.DemoteMemberRequest;
+            static create(properties?: mokv.v1.IDemoteMemberRequest): mokv.v1.DemoteMemberRequest;
 
             /**
              * Encodes the specified DemoteMemberRequest message. Does not implicitly {@link mokv.v1.DemoteMemberRequest.verify|verify} messages.
@@ -6191,7 +6233,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDemoteMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DemoteMemberRequest message from the specified reader or buffer.
@@ -6201,7 +6243,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DemoteMemberRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DemoteMemberRequest;
         }
 
         /** Properties of a DemoteMemberResponse. */
@@ -6209,7 +6251,7 @@ export namespace mokv {
         }
 
         /** Represents a DemoteMemberResponse. */
-        class DemoteMemberResponse implements IDemoteMemberResponse {
+        class DemoteMemberResponse {
 
             /**
              * Constructs a new DemoteMemberResponse.
@@ -6222,7 +6264,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns DemoteMemberResponse instance
              */
-            public static create(properties?: mokv.v1.IDemoteMemberResponse): mokv.v1.DemoteMemberResponse;
+            static create(properties?: mokv.v1.IDemoteMemberResponse): mokv.v1.DemoteMemberResponse;
 
             /**
              * Encodes the specified DemoteMemberResponse message. Does not implicitly {@link mokv.v1.DemoteMemberResponse.verify|verify} messages.
@@ -6230,7 +6272,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDemoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDemoteMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DemoteMemberResponse message from the specified reader or buffer.
@@ -6240,7 +6282,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DemoteMemberResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DemoteMemberResponse;
         }
 
         /** Properties of a RemoveMemberRequest. */
@@ -6251,7 +6293,7 @@ export namespace mokv {
         }
 
         /** Represents a RemoveMemberRequest. */
-        class RemoveMemberRequest implements IRemoveMemberRequest {
+        class RemoveMemberRequest {
 
             /**
              * Constructs a new RemoveMemberRequest.
@@ -6260,14 +6302,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRemoveMemberRequest);
 
             /** RemoveMemberRequest id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new RemoveMemberRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RemoveMemberRequest instance
              */
-            public static create(properties?: mokv.v1.IRemoveMemberRequest): mokv.v1.RemoveMemberRequest;
+            static create(properties?: mokv.v1.IRemoveMemberRequest): mokv.v1.RemoveMemberRequest;
 
             /**
              * Encodes the specified RemoveMemberRequest message. Does not implicitly {@link mokv.v1.RemoveMemberRequest.verify|verify} messages.
@@ -6275,7 +6317,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRemoveMemberRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveMemberRequest message from the specified reader or buffer.
@@ -6285,7 +6327,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveMemberRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveMemberRequest;
         }
 
         /** Properties of a RemoveMemberResponse. */
@@ -6293,7 +6335,7 @@ export namespace mokv {
         }
 
         /** Represents a RemoveMemberResponse. */
-        class RemoveMemberResponse implements IRemoveMemberResponse {
+        class RemoveMemberResponse {
 
             /**
              * Constructs a new RemoveMemberResponse.
@@ -6306,7 +6348,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns RemoveMemberResponse instance
              */
-            public static create(properties?: mokv.v1.IRemoveMemberResponse): mokv.v1.RemoveMemberResponse;
+            static create(properties?: mokv.v1.IRemoveMemberResponse): mokv.v1.RemoveMemberResponse;
 
             /**
              * Encodes the specified RemoveMemberResponse message. Does not implicitly {@link mokv.v1.RemoveMemberResponse.verify|verify} messages.
@@ -6314,7 +6356,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRemoveMemberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveMemberResponse message from the specified reader or buffer.
@@ -6324,7 +6366,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveMemberResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveMemberResponse;
         }
 
         /** Properties of a TransferLeadershipRequest. */
@@ -6335,7 +6377,7 @@ export namespace mokv {
         }
 
         /** Represents a TransferLeadershipRequest. */
-        class TransferLeadershipRequest implements ITransferLeadershipRequest {
+        class TransferLeadershipRequest {
 
             /**
              * Constructs a new TransferLeadershipRequest.
@@ -6344,14 +6386,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITransferLeadershipRequest);
 
             /** TransferLeadershipRequest targetId. */
-            public targetId: string;
+            targetId: string;
 
             /**
              * Creates a new TransferLeadershipRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TransferLeadershipRequest instance
              */
-            public static create(properties?: mokv.v1.ITransferLeadershipRequest): mokv.v1.TransferLeadershipRequest;
+            static create(properties?: mokv.v1.ITransferLeadershipRequest): mokv.v1.TransferLeadershipRequest;
 
             /**
              * Encodes the specified TransferLeadershipRequest message. Does not implicitly {@link mokv.v1.TransferLeadershipRequest.verify|verify} messages.
@@ -6359,7 +6401,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITransferLeadershipRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TransferLeadershipRequest message from the specified reader or buffer.
@@ -6369,7 +6411,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TransferLeadershipRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TransferLeadershipRequest;
         }
 
         /** Properties of a TransferLeadershipResponse. */
@@ -6380,7 +6422,7 @@ export namespace mokv {
         }
 
         /** Represents a TransferLeadershipResponse. */
-        class TransferLeadershipResponse implements ITransferLeadershipResponse {
+        class TransferLeadershipResponse {
 
             /**
              * Constructs a new TransferLeadershipResponse.
@@ -6389,14 +6431,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITransferLeadershipResponse);
 
             /** TransferLeadershipResponse leaderId. */
-            public leaderId: string;
+            leaderId: string;
 
             /**
              * Creates a new TransferLeadershipResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TransferLeadershipResponse instance
              */
-            public static create(properties?: mokv.v1.ITransferLeadershipResponse): mokv.v1.TransferLeadershipResponse;
+            static create(properties?: mokv.v1.ITransferLeadershipResponse): mokv.v1.TransferLeadershipResponse;
 
             /**
              * Encodes the specified TransferLeadershipResponse message. Does not implicitly {@link mokv.v1.TransferLeadershipResponse.verify|verify} messages.
@@ -6404,7 +6446,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITransferLeadershipResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TransferLeadershipResponse message from the specified reader or buffer.
@@ -6414,7 +6456,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TransferLeadershipResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TransferLeadershipResponse;
         }
 
         /** Properties of a StepDownRequest. */
@@ -6422,7 +6464,7 @@ export namespace mokv {
         }
 
         /** Represents a StepDownRequest. */
-        class StepDownRequest implements IStepDownRequest {
+        class StepDownRequest {
 
             /**
              * Constructs a new StepDownRequest.
@@ -6435,7 +6477,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns StepDownRequest instance
              */
-            public static create(properties?: mokv.v1.IStepDownRequest): mokv.v1.StepDownRequest;
+            static create(properties?: mokv.v1.IStepDownRequest): mokv.v1.StepDownRequest;
 
             /**
              * Encodes the specified StepDownRequest message. Does not implicitly {@link mokv.v1.StepDownRequest.verify|verify} messages.
@@ -6443,7 +6485,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStepDownRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StepDownRequest message from the specified reader or buffer.
@@ -6453,7 +6495,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownRequest;
         }
 
         /** Properties of a StepDownResponse. */
@@ -6461,7 +6503,7 @@ export namespace mokv {
         }
 
         /** Represents a StepDownResponse. */
-        class StepDownResponse implements IStepDownResponse {
+        class StepDownResponse {
 
             /**
              * Constructs a new StepDownResponse.
@@ -6474,7 +6516,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns StepDownResponse instance
              */
-            public static create(properties?: mokv.v1.IStepDownResponse): mokv.v1.StepDownResponse;
+            static create(properties?: mokv.v1.IStepDownResponse): mokv.v1.StepDownResponse;
 
             /**
              * Encodes the specified StepDownResponse message. Does not implicitly {@link mokv.v1.StepDownResponse.verify|verify} messages.
@@ -6482,7 +6524,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStepDownResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStepDownResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StepDownResponse message from the specified reader or buffer.
@@ -6492,7 +6534,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownResponse;
         }
 
         /** Properties of a DismissBackupsRequest. */
@@ -6500,7 +6542,7 @@ export namespace mokv {
         }
 
         /** Represents a DismissBackupsRequest. */
-        class DismissBackupsRequest implements IDismissBackupsRequest {
+        class DismissBackupsRequest {
 
             /**
              * Constructs a new DismissBackupsRequest.
@@ -6513,7 +6555,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns DismissBackupsRequest instance
              */
-            public static create(properties?: mokv.v1.IDismissBackupsRequest): mokv.v1.DismissBackupsRequest;
+            static create(properties?: mokv.v1.IDismissBackupsRequest): mokv.v1.DismissBackupsRequest;
 
             /**
              * Encodes the specified DismissBackupsRequest message. Does not implicitly {@link mokv.v1.DismissBackupsRequest.verify|verify} messages.
@@ -6521,7 +6563,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDismissBackupsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDismissBackupsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DismissBackupsRequest message from the specified reader or buffer.
@@ -6531,7 +6573,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsRequest;
         }
 
         /** Properties of a DismissBackupsResponse. */
@@ -6539,7 +6581,7 @@ export namespace mokv {
         }
 
         /** Represents a DismissBackupsResponse. */
-        class DismissBackupsResponse implements IDismissBackupsResponse {
+        class DismissBackupsResponse {
 
             /**
              * Constructs a new DismissBackupsResponse.
@@ -6552,7 +6594,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns DismissBackupsResponse instance
              */
-            public static create(properties?: mokv.v1.IDismissBackupsResponse): mokv.v1.DismissBackupsResponse;
+            static create(properties?: mokv.v1.IDismissBackupsResponse): mokv.v1.DismissBackupsResponse;
 
             /**
              * Encodes the specified DismissBackupsResponse message. Does not implicitly {@link mokv.v1.DismissBackupsResponse.verify|verify} messages.
@@ -6560,7 +6602,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDismissBackupsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDismissBackupsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DismissBackupsResponse message from the specified reader or buffer.
@@ -6570,7 +6612,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DismissBackupsResponse;
         }
 
         /** Properties of a ClusterEventsRequest. */
@@ -6587,7 +6629,7 @@ export namespace mokv {
         }
 
         /** Represents a ClusterEventsRequest. */
-        class ClusterEventsRequest implements IClusterEventsRequest {
+        class ClusterEventsRequest {
 
             /**
              * Constructs a new ClusterEventsRequest.
@@ -6596,20 +6638,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClusterEventsRequest);
 
             /** ClusterEventsRequest after. */
-            public after: number;
+            after: number;
 
             /** ClusterEventsRequest follow. */
-            public follow: boolean;
+            follow: boolean;
 
             /** ClusterEventsRequest last. */
-            public last: number;
+            last: number;
 
             /**
              * Creates a new ClusterEventsRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClusterEventsRequest instance
              */
-            public static create(properties?: mokv.v1.IClusterEventsRequest): mokv.v1.ClusterEventsRequest;
+            static create(properties?: mokv.v1.IClusterEventsRequest): mokv.v1.ClusterEventsRequest;
 
             /**
              * Encodes the specified ClusterEventsRequest message. Does not implicitly {@link mokv.v1.ClusterEventsRequest.verify|verify} messages.
@@ -6617,7 +6659,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClusterEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClusterEventsRequest message from the specified reader or buffer.
@@ -6627,7 +6669,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClusterEventsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClusterEventsRequest;
         }
 
         /** Properties of a ClusterEvent. */
@@ -6656,7 +6698,7 @@ export namespace mokv {
         }
 
         /** Represents a ClusterEvent. */
-        class ClusterEvent implements IClusterEvent {
+        class ClusterEvent {
 
             /**
              * Constructs a new ClusterEvent.
@@ -6665,32 +6707,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClusterEvent);
 
             /** ClusterEvent cursor. */
-            public cursor: number;
+            cursor: number;
 
             /** ClusterEvent timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** ClusterEvent nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** ClusterEvent type. */
-            public type: string;
+            type: string;
 
             /** ClusterEvent text. */
-            public text: string;
+            text: string;
 
             /** ClusterEvent cause. */
-            public cause: string;
+            cause: string;
 
             /** ClusterEvent fields. */
-            public fields: { [k: string]: string };
+            fields: { [k: string]: string };
 
             /**
              * Creates a new ClusterEvent instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClusterEvent instance
              */
-            public static create(properties?: mokv.v1.IClusterEvent): mokv.v1.ClusterEvent;
+            static create(properties?: mokv.v1.IClusterEvent): mokv.v1.ClusterEvent;
 
             /**
              * Encodes the specified ClusterEvent message. Does not implicitly {@link mokv.v1.ClusterEvent.verify|verify} messages.
@@ -6698,7 +6740,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClusterEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClusterEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClusterEvent message from the specified reader or buffer.
@@ -6708,7 +6750,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClusterEvent;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClusterEvent;
         }
 
         /** Properties of a StatsRequest. */
@@ -6722,7 +6764,7 @@ export namespace mokv {
         }
 
         /** Represents a StatsRequest. */
-        class StatsRequest implements IStatsRequest {
+        class StatsRequest {
 
             /**
              * Constructs a new StatsRequest.
@@ -6731,17 +6773,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStatsRequest);
 
             /** StatsRequest seconds. */
-            public seconds: number;
+            seconds: number;
 
             /** StatsRequest follow. */
-            public follow: boolean;
+            follow: boolean;
 
             /**
              * Creates a new StatsRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StatsRequest instance
              */
-            public static create(properties?: mokv.v1.IStatsRequest): mokv.v1.StatsRequest;
+            static create(properties?: mokv.v1.IStatsRequest): mokv.v1.StatsRequest;
 
             /**
              * Encodes the specified StatsRequest message. Does not implicitly {@link mokv.v1.StatsRequest.verify|verify} messages.
@@ -6749,7 +6791,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStatsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatsRequest message from the specified reader or buffer.
@@ -6759,7 +6801,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatsRequest;
         }
 
         /** Properties of a StatsBucket. */
@@ -6800,7 +6842,7 @@ export namespace mokv {
         }
 
         /** Represents a StatsBucket. */
-        class StatsBucket implements IStatsBucket {
+        class StatsBucket {
 
             /**
              * Constructs a new StatsBucket.
@@ -6809,44 +6851,44 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStatsBucket);
 
             /** StatsBucket second. */
-            public second: number;
+            second: number;
 
             /** StatsBucket operations. */
-            public operations: mokv.v1.IOperationStats[];
+            operations: mokv.v1.IOperationStats[];
 
             /** StatsBucket loopDelayUs. */
-            public loopDelayUs: number;
+            loopDelayUs: number;
 
             /** StatsBucket rssBytes. */
-            public rssBytes: number;
+            rssBytes: number;
 
             /** StatsBucket heapBytes. */
-            public heapBytes: number;
+            heapBytes: number;
 
             /** StatsBucket keys. */
-            public keys: number;
+            keys: number;
 
             /** StatsBucket revision. */
-            public revision: number;
+            revision: number;
 
             /** StatsBucket appliedIndex. */
-            public appliedIndex: number;
+            appliedIndex: number;
 
             /** StatsBucket watchEvents. */
-            public watchEvents: number;
+            watchEvents: number;
 
             /** StatsBucket cpuPermille. */
-            public cpuPermille: number;
+            cpuPermille: number;
 
             /** StatsBucket keysWritten. */
-            public keysWritten?: (number|null);
+            keysWritten?: (number|null);
 
             /**
              * Creates a new StatsBucket instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StatsBucket instance
              */
-            public static create(properties?: mokv.v1.IStatsBucket): mokv.v1.StatsBucket;
+            static create(properties?: mokv.v1.IStatsBucket): mokv.v1.StatsBucket;
 
             /**
              * Encodes the specified StatsBucket message. Does not implicitly {@link mokv.v1.StatsBucket.verify|verify} messages.
@@ -6854,7 +6896,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStatsBucket, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStatsBucket, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StatsBucket message from the specified reader or buffer.
@@ -6864,7 +6906,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatsBucket;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatsBucket;
         }
 
         /** Properties of an OperationStats. */
@@ -6893,7 +6935,7 @@ export namespace mokv {
         }
 
         /** Represents an OperationStats. */
-        class OperationStats implements IOperationStats {
+        class OperationStats {
 
             /**
              * Constructs a new OperationStats.
@@ -6902,32 +6944,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOperationStats);
 
             /** OperationStats kind. */
-            public kind: string;
+            kind: string;
 
             /** OperationStats count. */
-            public count: number;
+            count: number;
 
             /** OperationStats errors. */
-            public errors: number;
+            errors: number;
 
             /** OperationStats p50Us. */
-            public p50Us: number;
+            p50Us: number;
 
             /** OperationStats p99Us. */
-            public p99Us: number;
+            p99Us: number;
 
             /** OperationStats maxUs. */
-            public maxUs: number;
+            maxUs: number;
 
             /** OperationStats refused. */
-            public refused?: (number|null);
+            refused?: (number|null);
 
             /**
              * Creates a new OperationStats instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OperationStats instance
              */
-            public static create(properties?: mokv.v1.IOperationStats): mokv.v1.OperationStats;
+            static create(properties?: mokv.v1.IOperationStats): mokv.v1.OperationStats;
 
             /**
              * Encodes the specified OperationStats message. Does not implicitly {@link mokv.v1.OperationStats.verify|verify} messages.
@@ -6935,7 +6977,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOperationStats, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOperationStats, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OperationStats message from the specified reader or buffer.
@@ -6945,7 +6987,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OperationStats;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OperationStats;
         }
 
         /** Properties of a ClientsRequest. */
@@ -6953,7 +6995,7 @@ export namespace mokv {
         }
 
         /** Represents a ClientsRequest. */
-        class ClientsRequest implements IClientsRequest {
+        class ClientsRequest {
 
             /**
              * Constructs a new ClientsRequest.
@@ -6966,7 +7008,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ClientsRequest instance
              */
-            public static create(properties?: mokv.v1.IClientsRequest): mokv.v1.ClientsRequest;
+            static create(properties?: mokv.v1.IClientsRequest): mokv.v1.ClientsRequest;
 
             /**
              * Encodes the specified ClientsRequest message. Does not implicitly {@link mokv.v1.ClientsRequest.verify|verify} messages.
@@ -6974,7 +7016,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClientsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientsRequest message from the specified reader or buffer.
@@ -6984,7 +7026,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsRequest;
         }
 
         /** Properties of a ClientsReport. */
@@ -7004,7 +7046,7 @@ export namespace mokv {
         }
 
         /** Represents a ClientsReport. */
-        class ClientsReport implements IClientsReport {
+        class ClientsReport {
 
             /**
              * Constructs a new ClientsReport.
@@ -7013,23 +7055,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClientsReport);
 
             /** ClientsReport intervalMs. */
-            public intervalMs: number;
+            intervalMs: number;
 
             /** ClientsReport clients. */
-            public clients: mokv.v1.IClientReport[];
+            clients: mokv.v1.IClientReport[];
 
             /** ClientsReport costly. */
-            public costly: mokv.v1.ICostlyRequest[];
+            costly: mokv.v1.ICostlyRequest[];
 
             /** ClientsReport unattributedLeases. */
-            public unattributedLeases: number;
+            unattributedLeases: number;
 
             /**
              * Creates a new ClientsReport instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClientsReport instance
              */
-            public static create(properties?: mokv.v1.IClientsReport): mokv.v1.ClientsReport;
+            static create(properties?: mokv.v1.IClientsReport): mokv.v1.ClientsReport;
 
             /**
              * Encodes the specified ClientsReport message. Does not implicitly {@link mokv.v1.ClientsReport.verify|verify} messages.
@@ -7037,7 +7079,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientsReport, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClientsReport, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientsReport message from the specified reader or buffer.
@@ -7047,7 +7089,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsReport;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientsReport;
         }
 
         /** Properties of a ClientIdentity. */
@@ -7064,7 +7106,7 @@ export namespace mokv {
         }
 
         /** Represents a ClientIdentity. */
-        class ClientIdentity implements IClientIdentity {
+        class ClientIdentity {
 
             /**
              * Constructs a new ClientIdentity.
@@ -7073,20 +7115,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClientIdentity);
 
             /** ClientIdentity user. */
-            public user: string;
+            user: string;
 
             /** ClientIdentity host. */
-            public host: string;
+            host: string;
 
             /** ClientIdentity program. */
-            public program: string;
+            program: string;
 
             /**
              * Creates a new ClientIdentity instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClientIdentity instance
              */
-            public static create(properties?: mokv.v1.IClientIdentity): mokv.v1.ClientIdentity;
+            static create(properties?: mokv.v1.IClientIdentity): mokv.v1.ClientIdentity;
 
             /**
              * Encodes the specified ClientIdentity message. Does not implicitly {@link mokv.v1.ClientIdentity.verify|verify} messages.
@@ -7094,7 +7136,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientIdentity, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClientIdentity, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientIdentity message from the specified reader or buffer.
@@ -7104,7 +7146,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientIdentity;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientIdentity;
         }
 
         /** Properties of a ClientReport. */
@@ -7154,7 +7196,7 @@ export namespace mokv {
         }
 
         /** Represents a ClientReport. */
-        class ClientReport implements IClientReport {
+        class ClientReport {
 
             /**
              * Constructs a new ClientReport.
@@ -7163,53 +7205,53 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClientReport);
 
             /** ClientReport client. */
-            public client?: (mokv.v1.IClientIdentity|null);
+            client?: (mokv.v1.IClientIdentity|null);
 
             /** ClientReport apis. */
-            public apis: string[];
+            apis: string[];
 
             /** ClientReport requests. */
-            public requests: number;
+            requests: number;
 
             /** ClientReport errors. */
-            public errors: number;
+            errors: number;
 
             /** ClientReport latencies. */
-            public latencies: { [k: string]: number };
+            latencies: { [k: string]: number };
 
             /** ClientReport receivedBytes. */
-            public receivedBytes: number;
+            receivedBytes: number;
 
             /** ClientReport sentBytes. */
-            public sentBytes: number;
+            sentBytes: number;
 
             /** ClientReport connections. */
-            public connections: number;
+            connections: number;
 
             /** ClientReport watches. */
-            public watches: number;
+            watches: number;
 
             /** ClientReport leases. */
-            public leases: number;
+            leases: number;
 
             /** ClientReport used. */
-            public used: mokv.v1.IKeyCount[];
+            used: mokv.v1.IKeyCount[];
 
             /** ClientReport watched. */
-            public watched: mokv.v1.IKeyCount[];
+            watched: mokv.v1.IKeyCount[];
 
             /** ClientReport busiestAddress. */
-            public busiestAddress: string;
+            busiestAddress: string;
 
             /** ClientReport busiestLoad. */
-            public busiestLoad: number;
+            busiestLoad: number;
 
             /**
              * Creates a new ClientReport instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClientReport instance
              */
-            public static create(properties?: mokv.v1.IClientReport): mokv.v1.ClientReport;
+            static create(properties?: mokv.v1.IClientReport): mokv.v1.ClientReport;
 
             /**
              * Encodes the specified ClientReport message. Does not implicitly {@link mokv.v1.ClientReport.verify|verify} messages.
@@ -7217,7 +7259,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClientReport, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClientReport, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClientReport message from the specified reader or buffer.
@@ -7227,7 +7269,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientReport;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClientReport;
         }
 
         /** Properties of a KeyTarget. */
@@ -7247,7 +7289,7 @@ export namespace mokv {
         }
 
         /** Represents a KeyTarget. */
-        class KeyTarget implements IKeyTarget {
+        class KeyTarget {
 
             /**
              * Constructs a new KeyTarget.
@@ -7256,23 +7298,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeyTarget);
 
             /** KeyTarget operation. */
-            public operation: string;
+            operation: string;
 
             /** KeyTarget kind. */
-            public kind: string;
+            kind: string;
 
             /** KeyTarget start. */
-            public start: string;
+            start: string;
 
             /** KeyTarget end. */
-            public end: string;
+            end: string;
 
             /**
              * Creates a new KeyTarget instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeyTarget instance
              */
-            public static create(properties?: mokv.v1.IKeyTarget): mokv.v1.KeyTarget;
+            static create(properties?: mokv.v1.IKeyTarget): mokv.v1.KeyTarget;
 
             /**
              * Encodes the specified KeyTarget message. Does not implicitly {@link mokv.v1.KeyTarget.verify|verify} messages.
@@ -7280,7 +7322,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyTarget, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeyTarget, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyTarget message from the specified reader or buffer.
@@ -7290,7 +7332,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyTarget;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyTarget;
         }
 
         /** Properties of a KeyCount. */
@@ -7307,7 +7349,7 @@ export namespace mokv {
         }
 
         /** Represents a KeyCount. */
-        class KeyCount implements IKeyCount {
+        class KeyCount {
 
             /**
              * Constructs a new KeyCount.
@@ -7316,20 +7358,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeyCount);
 
             /** KeyCount target. */
-            public target?: (mokv.v1.IKeyTarget|null);
+            target?: (mokv.v1.IKeyTarget|null);
 
             /** KeyCount count. */
-            public count: number;
+            count: number;
 
             /** KeyCount samples. */
-            public samples: number;
+            samples: number;
 
             /**
              * Creates a new KeyCount instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeyCount instance
              */
-            public static create(properties?: mokv.v1.IKeyCount): mokv.v1.KeyCount;
+            static create(properties?: mokv.v1.IKeyCount): mokv.v1.KeyCount;
 
             /**
              * Encodes the specified KeyCount message. Does not implicitly {@link mokv.v1.KeyCount.verify|verify} messages.
@@ -7337,7 +7379,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyCount, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeyCount, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyCount message from the specified reader or buffer.
@@ -7347,7 +7389,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyCount;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyCount;
         }
 
         /** Properties of a CostlyRequest. */
@@ -7376,7 +7418,7 @@ export namespace mokv {
         }
 
         /** Represents a CostlyRequest. */
-        class CostlyRequest implements ICostlyRequest {
+        class CostlyRequest {
 
             /**
              * Constructs a new CostlyRequest.
@@ -7385,32 +7427,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICostlyRequest);
 
             /** CostlyRequest client. */
-            public client?: (mokv.v1.IClientIdentity|null);
+            client?: (mokv.v1.IClientIdentity|null);
 
             /** CostlyRequest method. */
-            public method: string;
+            method: string;
 
             /** CostlyRequest target. */
-            public target?: (mokv.v1.IKeyTarget|null);
+            target?: (mokv.v1.IKeyTarget|null);
 
             /** CostlyRequest count. */
-            public count: number;
+            count: number;
 
             /** CostlyRequest durationUs. */
-            public durationUs: number;
+            durationUs: number;
 
             /** CostlyRequest bytes. */
-            public bytes: number;
+            bytes: number;
 
             /** CostlyRequest agoMs. */
-            public agoMs: number;
+            agoMs: number;
 
             /**
              * Creates a new CostlyRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CostlyRequest instance
              */
-            public static create(properties?: mokv.v1.ICostlyRequest): mokv.v1.CostlyRequest;
+            static create(properties?: mokv.v1.ICostlyRequest): mokv.v1.CostlyRequest;
 
             /**
              * Encodes the specified CostlyRequest message. Does not implicitly {@link mokv.v1.CostlyRequest.verify|verify} messages.
@@ -7418,7 +7460,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICostlyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICostlyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CostlyRequest message from the specified reader or buffer.
@@ -7428,7 +7470,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CostlyRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CostlyRequest;
         }
 
         /** Properties of a HashRequest. */
@@ -7442,7 +7484,7 @@ export namespace mokv {
         }
 
         /** Represents a HashRequest. */
-        class HashRequest implements IHashRequest {
+        class HashRequest {
 
             /**
              * Constructs a new HashRequest.
@@ -7451,17 +7493,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IHashRequest);
 
             /** HashRequest index. */
-            public index: number;
+            index: number;
 
             /** HashRequest contents. */
-            public contents: boolean;
+            contents: boolean;
 
             /**
              * Creates a new HashRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns HashRequest instance
              */
-            public static create(properties?: mokv.v1.IHashRequest): mokv.v1.HashRequest;
+            static create(properties?: mokv.v1.IHashRequest): mokv.v1.HashRequest;
 
             /**
              * Encodes the specified HashRequest message. Does not implicitly {@link mokv.v1.HashRequest.verify|verify} messages.
@@ -7469,7 +7511,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a HashRequest message from the specified reader or buffer.
@@ -7479,7 +7521,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.HashRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.HashRequest;
         }
 
         /** Properties of a HashResponse. */
@@ -7505,7 +7547,7 @@ export namespace mokv {
         }
 
         /** Represents a HashResponse. */
-        class HashResponse implements IHashResponse {
+        class HashResponse {
 
             /**
              * Constructs a new HashResponse.
@@ -7514,29 +7556,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IHashResponse);
 
             /** HashResponse nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** HashResponse index. */
-            public index: number;
+            index: number;
 
             /** HashResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** HashResponse appliedHash. */
-            public appliedHash: string;
+            appliedHash: string;
 
             /** HashResponse contentsHash. */
-            public contentsHash: string;
+            contentsHash: string;
 
             /** HashResponse contentsIndex. */
-            public contentsIndex: number;
+            contentsIndex: number;
 
             /**
              * Creates a new HashResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns HashResponse instance
              */
-            public static create(properties?: mokv.v1.IHashResponse): mokv.v1.HashResponse;
+            static create(properties?: mokv.v1.IHashResponse): mokv.v1.HashResponse;
 
             /**
              * Encodes the specified HashResponse message. Does not implicitly {@link mokv.v1.HashResponse.verify|verify} messages.
@@ -7544,7 +7586,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a HashResponse message from the specified reader or buffer.
@@ -7554,7 +7596,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.HashResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.HashResponse;
         }
 
         /** Properties of a RaftLogRequest. */
@@ -7565,7 +7607,7 @@ export namespace mokv {
         }
 
         /** Represents a RaftLogRequest. */
-        class RaftLogRequest implements IRaftLogRequest {
+        class RaftLogRequest {
 
             /**
              * Constructs a new RaftLogRequest.
@@ -7574,14 +7616,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRaftLogRequest);
 
             /** RaftLogRequest count. */
-            public count: number;
+            count: number;
 
             /**
              * Creates a new RaftLogRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RaftLogRequest instance
              */
-            public static create(properties?: mokv.v1.IRaftLogRequest): mokv.v1.RaftLogRequest;
+            static create(properties?: mokv.v1.IRaftLogRequest): mokv.v1.RaftLogRequest;
 
             /**
              * Encodes the specified RaftLogRequest message. Does not implicitly {@link mokv.v1.RaftLogRequest.verify|verify} messages.
@@ -7589,7 +7631,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRaftLogRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogRequest message from the specified reader or buffer.
@@ -7599,7 +7641,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogRequest;
         }
 
         /** Properties of a RaftLogResponse. */
@@ -7613,7 +7655,7 @@ export namespace mokv {
         }
 
         /** Represents a RaftLogResponse. */
-        class RaftLogResponse implements IRaftLogResponse {
+        class RaftLogResponse {
 
             /**
              * Constructs a new RaftLogResponse.
@@ -7622,17 +7664,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRaftLogResponse);
 
             /** RaftLogResponse entries. */
-            public entries: mokv.v1.IRaftLogEntry[];
+            entries: mokv.v1.IRaftLogEntry[];
 
             /** RaftLogResponse firstIndex. */
-            public firstIndex: number;
+            firstIndex: number;
 
             /**
              * Creates a new RaftLogResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RaftLogResponse instance
              */
-            public static create(properties?: mokv.v1.IRaftLogResponse): mokv.v1.RaftLogResponse;
+            static create(properties?: mokv.v1.IRaftLogResponse): mokv.v1.RaftLogResponse;
 
             /**
              * Encodes the specified RaftLogResponse message. Does not implicitly {@link mokv.v1.RaftLogResponse.verify|verify} messages.
@@ -7640,7 +7682,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRaftLogResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogResponse message from the specified reader or buffer.
@@ -7650,7 +7692,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogResponse;
         }
 
         /** Properties of a RaftLogEntry. */
@@ -7676,7 +7718,7 @@ export namespace mokv {
         }
 
         /** Represents a RaftLogEntry. */
-        class RaftLogEntry implements IRaftLogEntry {
+        class RaftLogEntry {
 
             /**
              * Constructs a new RaftLogEntry.
@@ -7685,29 +7727,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRaftLogEntry);
 
             /** RaftLogEntry index. */
-            public index: number;
+            index: number;
 
             /** RaftLogEntry term. */
-            public term: number;
+            term: number;
 
             /** RaftLogEntry type. */
-            public type: string;
+            type: string;
 
             /** RaftLogEntry bytes. */
-            public bytes: number;
+            bytes: number;
 
             /** RaftLogEntry commands. */
-            public commands: number;
+            commands: number;
 
             /** RaftLogEntry committed. */
-            public committed: boolean;
+            committed: boolean;
 
             /**
              * Creates a new RaftLogEntry instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RaftLogEntry instance
              */
-            public static create(properties?: mokv.v1.IRaftLogEntry): mokv.v1.RaftLogEntry;
+            static create(properties?: mokv.v1.IRaftLogEntry): mokv.v1.RaftLogEntry;
 
             /**
              * Encodes the specified RaftLogEntry message. Does not implicitly {@link mokv.v1.RaftLogEntry.verify|verify} messages.
@@ -7715,7 +7757,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRaftLogEntry, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRaftLogEntry, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RaftLogEntry message from the specified reader or buffer.
@@ -7725,7 +7767,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogEntry;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RaftLogEntry;
         }
 
         /** Properties of a NodeInfoRequest. */
@@ -7736,7 +7778,7 @@ export namespace mokv {
         }
 
         /** Represents a NodeInfoRequest. */
-        class NodeInfoRequest implements INodeInfoRequest {
+        class NodeInfoRequest {
 
             /**
              * Constructs a new NodeInfoRequest.
@@ -7745,14 +7787,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.INodeInfoRequest);
 
             /** NodeInfoRequest logLines. */
-            public logLines: number;
+            logLines: number;
 
             /**
              * Creates a new NodeInfoRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns NodeInfoRequest instance
              */
-            public static create(properties?: mokv.v1.INodeInfoRequest): mokv.v1.NodeInfoRequest;
+            static create(properties?: mokv.v1.INodeInfoRequest): mokv.v1.NodeInfoRequest;
 
             /**
              * Encodes the specified NodeInfoRequest message. Does not implicitly {@link mokv.v1.NodeInfoRequest.verify|verify} messages.
@@ -7760,7 +7802,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.INodeInfoRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NodeInfoRequest message from the specified reader or buffer.
@@ -7770,7 +7812,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NodeInfoRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NodeInfoRequest;
         }
 
         /** Properties of a NodeInfoResponse. */
@@ -7817,7 +7859,7 @@ export namespace mokv {
         }
 
         /** Represents a NodeInfoResponse. */
-        class NodeInfoResponse implements INodeInfoResponse {
+        class NodeInfoResponse {
 
             /**
              * Constructs a new NodeInfoResponse.
@@ -7826,50 +7868,50 @@ export namespace mokv {
             constructor(properties?: mokv.v1.INodeInfoResponse);
 
             /** NodeInfoResponse nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** NodeInfoResponse version. */
-            public version: string;
+            version: string;
 
             /** NodeInfoResponse nodeVersion. */
-            public nodeVersion: string;
+            nodeVersion: string;
 
             /** NodeInfoResponse pid. */
-            public pid: number;
+            pid: number;
 
             /** NodeInfoResponse configuration. */
-            public configuration: { [k: string]: string };
+            configuration: { [k: string]: string };
 
             /** NodeInfoResponse log. */
-            public log: string[];
+            log: string[];
 
             /** NodeInfoResponse loopDelayP99Us. */
-            public loopDelayP99Us: number;
+            loopDelayP99Us: number;
 
             /** NodeInfoResponse heapBytes. */
-            public heapBytes: number;
+            heapBytes: number;
 
             /** NodeInfoResponse rssBytes. */
-            public rssBytes: number;
+            rssBytes: number;
 
             /** NodeInfoResponse logLevel. */
-            public logLevel: string;
+            logLevel: string;
 
             /** NodeInfoResponse certificates. */
-            public certificates: mokv.v1.ICertificateInfo[];
+            certificates: mokv.v1.ICertificateInfo[];
 
             /** NodeInfoResponse connected. */
-            public connected: mokv.v1.IConnectedName[];
+            connected: mokv.v1.IConnectedName[];
 
             /** NodeInfoResponse commit. */
-            public commit: string;
+            commit: string;
 
             /**
              * Creates a new NodeInfoResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns NodeInfoResponse instance
              */
-            public static create(properties?: mokv.v1.INodeInfoResponse): mokv.v1.NodeInfoResponse;
+            static create(properties?: mokv.v1.INodeInfoResponse): mokv.v1.NodeInfoResponse;
 
             /**
              * Encodes the specified NodeInfoResponse message. Does not implicitly {@link mokv.v1.NodeInfoResponse.verify|verify} messages.
@@ -7877,7 +7919,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.INodeInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.INodeInfoResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a NodeInfoResponse message from the specified reader or buffer.
@@ -7887,7 +7929,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NodeInfoResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NodeInfoResponse;
         }
 
         /** Properties of a ConnectedName. */
@@ -7901,7 +7943,7 @@ export namespace mokv {
         }
 
         /** Represents a ConnectedName. */
-        class ConnectedName implements IConnectedName {
+        class ConnectedName {
 
             /**
              * Constructs a new ConnectedName.
@@ -7910,17 +7952,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IConnectedName);
 
             /** ConnectedName name. */
-            public name: string;
+            name: string;
 
             /** ConnectedName authority. */
-            public authority: string;
+            authority: string;
 
             /**
              * Creates a new ConnectedName instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ConnectedName instance
              */
-            public static create(properties?: mokv.v1.IConnectedName): mokv.v1.ConnectedName;
+            static create(properties?: mokv.v1.IConnectedName): mokv.v1.ConnectedName;
 
             /**
              * Encodes the specified ConnectedName message. Does not implicitly {@link mokv.v1.ConnectedName.verify|verify} messages.
@@ -7928,7 +7970,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IConnectedName, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IConnectedName, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ConnectedName message from the specified reader or buffer.
@@ -7938,7 +7980,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ConnectedName;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ConnectedName;
         }
 
         /** Properties of a CertificateInfo. */
@@ -7961,7 +8003,7 @@ export namespace mokv {
         }
 
         /** Represents a CertificateInfo. */
-        class CertificateInfo implements ICertificateInfo {
+        class CertificateInfo {
 
             /**
              * Constructs a new CertificateInfo.
@@ -7970,26 +8012,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICertificateInfo);
 
             /** CertificateInfo use. */
-            public use: string;
+            use: string;
 
             /** CertificateInfo subject. */
-            public subject: string;
+            subject: string;
 
             /** CertificateInfo expiryMs. */
-            public expiryMs: number;
+            expiryMs: number;
 
             /** CertificateInfo validFromMs. */
-            public validFromMs: number;
+            validFromMs: number;
 
             /** CertificateInfo managed. */
-            public managed: boolean;
+            managed: boolean;
 
             /**
              * Creates a new CertificateInfo instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CertificateInfo instance
              */
-            public static create(properties?: mokv.v1.ICertificateInfo): mokv.v1.CertificateInfo;
+            static create(properties?: mokv.v1.ICertificateInfo): mokv.v1.CertificateInfo;
 
             /**
              * Encodes the specified CertificateInfo message. Does not implicitly {@link mokv.v1.CertificateInfo.verify|verify} messages.
@@ -7997,7 +8039,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICertificateInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICertificateInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CertificateInfo message from the specified reader or buffer.
@@ -8007,7 +8049,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CertificateInfo;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CertificateInfo;
         }
 
         /** Properties of an OkToStopRequest. */
@@ -8018,7 +8060,7 @@ export namespace mokv {
         }
 
         /** Represents an OkToStopRequest. */
-        class OkToStopRequest implements IOkToStopRequest {
+        class OkToStopRequest {
 
             /**
              * Constructs a new OkToStopRequest.
@@ -8027,14 +8069,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOkToStopRequest);
 
             /** OkToStopRequest nodeIds. */
-            public nodeIds: string[];
+            nodeIds: string[];
 
             /**
              * Creates a new OkToStopRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OkToStopRequest instance
              */
-            public static create(properties?: mokv.v1.IOkToStopRequest): mokv.v1.OkToStopRequest;
+            static create(properties?: mokv.v1.IOkToStopRequest): mokv.v1.OkToStopRequest;
 
             /**
              * Encodes the specified OkToStopRequest message. Does not implicitly {@link mokv.v1.OkToStopRequest.verify|verify} messages.
@@ -8042,7 +8084,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOkToStopRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OkToStopRequest message from the specified reader or buffer.
@@ -8052,7 +8094,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OkToStopRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OkToStopRequest;
         }
 
         /** Properties of an OkToStopResponse. */
@@ -8075,7 +8117,7 @@ export namespace mokv {
         }
 
         /** Represents an OkToStopResponse. */
-        class OkToStopResponse implements IOkToStopResponse {
+        class OkToStopResponse {
 
             /**
              * Constructs a new OkToStopResponse.
@@ -8084,26 +8126,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IOkToStopResponse);
 
             /** OkToStopResponse ok. */
-            public ok: boolean;
+            ok: boolean;
 
             /** OkToStopResponse reason. */
-            public reason: string;
+            reason: string;
 
             /** OkToStopResponse voters. */
-            public voters: number;
+            voters: number;
 
             /** OkToStopResponse healthy. */
-            public healthy: number;
+            healthy: number;
 
             /** OkToStopResponse quorum. */
-            public quorum: number;
+            quorum: number;
 
             /**
              * Creates a new OkToStopResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns OkToStopResponse instance
              */
-            public static create(properties?: mokv.v1.IOkToStopResponse): mokv.v1.OkToStopResponse;
+            static create(properties?: mokv.v1.IOkToStopResponse): mokv.v1.OkToStopResponse;
 
             /**
              * Encodes the specified OkToStopResponse message. Does not implicitly {@link mokv.v1.OkToStopResponse.verify|verify} messages.
@@ -8111,7 +8153,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IOkToStopResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IOkToStopResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an OkToStopResponse message from the specified reader or buffer.
@@ -8121,7 +8163,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OkToStopResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OkToStopResponse;
         }
 
         /** Properties of a SaveSnapshotRequest. */
@@ -8132,7 +8174,7 @@ export namespace mokv {
         }
 
         /** Represents a SaveSnapshotRequest. */
-        class SaveSnapshotRequest implements ISaveSnapshotRequest {
+        class SaveSnapshotRequest {
 
             /**
              * Constructs a new SaveSnapshotRequest.
@@ -8141,14 +8183,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISaveSnapshotRequest);
 
             /** SaveSnapshotRequest kept. */
-            public kept: boolean;
+            kept: boolean;
 
             /**
              * Creates a new SaveSnapshotRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SaveSnapshotRequest instance
              */
-            public static create(properties?: mokv.v1.ISaveSnapshotRequest): mokv.v1.SaveSnapshotRequest;
+            static create(properties?: mokv.v1.ISaveSnapshotRequest): mokv.v1.SaveSnapshotRequest;
 
             /**
              * Encodes the specified SaveSnapshotRequest message. Does not implicitly {@link mokv.v1.SaveSnapshotRequest.verify|verify} messages.
@@ -8156,7 +8198,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISaveSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SaveSnapshotRequest message from the specified reader or buffer.
@@ -8166,7 +8208,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SaveSnapshotRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SaveSnapshotRequest;
         }
 
         /** Properties of a SnapshotPart. */
@@ -8180,10 +8222,13 @@ export namespace mokv {
 
             /** SnapshotPart digest */
             digest?: (Uint8Array|null);
+
+            /** SnapshotPart kind */
+            kind?: ("summary"|"data"|"digest");
         }
 
         /** Represents a SnapshotPart. */
-        class SnapshotPart implements ISnapshotPart {
+        class SnapshotPart {
 
             /**
              * Constructs a new SnapshotPart.
@@ -8192,23 +8237,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotPart);
 
             /** SnapshotPart summary. */
-            public summary?: (mokv.v1.ISnapshotSummary|null);
+            summary?: (mokv.v1.ISnapshotSummary|null);
 
             /** SnapshotPart data. */
-            public data?: (Uint8Array|null);
+            data?: (Uint8Array|null);
 
             /** SnapshotPart digest. */
-            public digest?: (Uint8Array|null);
+            digest?: (Uint8Array|null);
 
             /** SnapshotPart kind. */
-            public kind?: ("summary"|"data"|"digest");
+            kind?: ("summary"|"data"|"digest");
 
             /**
              * Creates a new SnapshotPart instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotPart instance
              */
-            public static create(properties?: mokv.v1.ISnapshotPart): mokv.v1.SnapshotPart;
+            static create(properties?: mokv.v1.ISnapshotPart): mokv.v1.SnapshotPart;
 
             /**
              * Encodes the specified SnapshotPart message. Does not implicitly {@link mokv.v1.SnapshotPart.verify|verify} messages.
@@ -8216,7 +8261,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotPart, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotPart, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotPart message from the specified reader or buffer.
@@ -8226,7 +8271,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotPart;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotPart;
         }
 
         /** Properties of a SnapshotSummary. */
@@ -8255,7 +8300,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotSummary. */
-        class SnapshotSummary implements ISnapshotSummary {
+        class SnapshotSummary {
 
             /**
              * Constructs a new SnapshotSummary.
@@ -8264,32 +8309,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotSummary);
 
             /** SnapshotSummary index. */
-            public index: number;
+            index: number;
 
             /** SnapshotSummary term. */
-            public term: number;
+            term: number;
 
             /** SnapshotSummary revision. */
-            public revision: number;
+            revision: number;
 
             /** SnapshotSummary keys. */
-            public keys: number;
+            keys: number;
 
             /** SnapshotSummary timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** SnapshotSummary nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** SnapshotSummary version. */
-            public version: string;
+            version: string;
 
             /**
              * Creates a new SnapshotSummary instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotSummary instance
              */
-            public static create(properties?: mokv.v1.ISnapshotSummary): mokv.v1.SnapshotSummary;
+            static create(properties?: mokv.v1.ISnapshotSummary): mokv.v1.SnapshotSummary;
 
             /**
              * Encodes the specified SnapshotSummary message. Does not implicitly {@link mokv.v1.SnapshotSummary.verify|verify} messages.
@@ -8297,7 +8342,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotSummary, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotSummary, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotSummary message from the specified reader or buffer.
@@ -8307,7 +8352,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotSummary;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotSummary;
         }
 
         /** Properties of a RestoreSnapshotRequest. */
@@ -8324,10 +8369,13 @@ export namespace mokv {
 
             /** RestoreSnapshotRequest startWithUsers */
             startWithUsers?: (mokv.v1.IRestoreStart|null);
+
+            /** RestoreSnapshotRequest kind */
+            kind?: ("start"|"data"|"digest"|"startWithUsers");
         }
 
         /** Represents a RestoreSnapshotRequest. */
-        class RestoreSnapshotRequest implements IRestoreSnapshotRequest {
+        class RestoreSnapshotRequest {
 
             /**
              * Constructs a new RestoreSnapshotRequest.
@@ -8336,26 +8384,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRestoreSnapshotRequest);
 
             /** RestoreSnapshotRequest start. */
-            public start?: (mokv.v1.IRestoreStart|null);
+            start?: (mokv.v1.IRestoreStart|null);
 
             /** RestoreSnapshotRequest data. */
-            public data?: (Uint8Array|null);
+            data?: (Uint8Array|null);
 
             /** RestoreSnapshotRequest digest. */
-            public digest?: (Uint8Array|null);
+            digest?: (Uint8Array|null);
 
             /** RestoreSnapshotRequest startWithUsers. */
-            public startWithUsers?: (mokv.v1.IRestoreStart|null);
+            startWithUsers?: (mokv.v1.IRestoreStart|null);
 
             /** RestoreSnapshotRequest kind. */
-            public kind?: ("start"|"data"|"digest"|"startWithUsers");
+            kind?: ("start"|"data"|"digest"|"startWithUsers");
 
             /**
              * Creates a new RestoreSnapshotRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RestoreSnapshotRequest instance
              */
-            public static create(properties?: mokv.v1.IRestoreSnapshotRequest): mokv.v1.RestoreSnapshotRequest;
+            static create(properties?: mokv.v1.IRestoreSnapshotRequest): mokv.v1.RestoreSnapshotRequest;
 
             /**
              * Encodes the specified RestoreSnapshotRequest message. Does not implicitly {@link mokv.v1.RestoreSnapshotRequest.verify|verify} messages.
@@ -8363,7 +8411,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRestoreSnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreSnapshotRequest message from the specified reader or buffer.
@@ -8373,7 +8421,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreSnapshotRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreSnapshotRequest;
         }
 
         /** Properties of a RestoreStart. */
@@ -8390,7 +8438,7 @@ export namespace mokv {
         }
 
         /** Represents a RestoreStart. */
-        class RestoreStart implements IRestoreStart {
+        class RestoreStart {
 
             /**
              * Constructs a new RestoreStart.
@@ -8399,20 +8447,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRestoreStart);
 
             /** RestoreStart dryRun. */
-            public dryRun: boolean;
+            dryRun: boolean;
 
             /** RestoreStart size. */
-            public size?: (mokv.v1.IBackupSize|null);
+            size?: (mokv.v1.IBackupSize|null);
 
             /** RestoreStart discardExisting. */
-            public discardExisting?: (boolean|null);
+            discardExisting?: (boolean|null);
 
             /**
              * Creates a new RestoreStart instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RestoreStart instance
              */
-            public static create(properties?: mokv.v1.IRestoreStart): mokv.v1.RestoreStart;
+            static create(properties?: mokv.v1.IRestoreStart): mokv.v1.RestoreStart;
 
             /**
              * Encodes the specified RestoreStart message. Does not implicitly {@link mokv.v1.RestoreStart.verify|verify} messages.
@@ -8420,7 +8468,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreStart, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRestoreStart, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreStart message from the specified reader or buffer.
@@ -8430,7 +8478,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreStart;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreStart;
         }
 
         /** Properties of a BackupSize. */
@@ -8447,7 +8495,7 @@ export namespace mokv {
         }
 
         /** Represents a BackupSize. */
-        class BackupSize implements IBackupSize {
+        class BackupSize {
 
             /**
              * Constructs a new BackupSize.
@@ -8456,20 +8504,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IBackupSize);
 
             /** BackupSize shortItems. */
-            public shortItems?: (mokv.v1.IItemTotals|null);
+            shortItems?: (mokv.v1.IItemTotals|null);
 
             /** BackupSize longItems. */
-            public longItems?: (mokv.v1.IItemTotals|null);
+            longItems?: (mokv.v1.IItemTotals|null);
 
             /** BackupSize storeBytes. */
-            public storeBytes: number;
+            storeBytes: number;
 
             /**
              * Creates a new BackupSize instance using the specified properties.
              * @param [properties] Properties to set
              * @returns BackupSize instance
              */
-            public static create(properties?: mokv.v1.IBackupSize): mokv.v1.BackupSize;
+            static create(properties?: mokv.v1.IBackupSize): mokv.v1.BackupSize;
 
             /**
              * Encodes the specified BackupSize message. Does not implicitly {@link mokv.v1.BackupSize.verify|verify} messages.
@@ -8477,7 +8525,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IBackupSize, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IBackupSize, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a BackupSize message from the specified reader or buffer.
@@ -8487,7 +8535,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupSize;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupSize;
         }
 
         /** Properties of an ItemTotals. */
@@ -8504,7 +8552,7 @@ export namespace mokv {
         }
 
         /** Represents an ItemTotals. */
-        class ItemTotals implements IItemTotals {
+        class ItemTotals {
 
             /**
              * Constructs a new ItemTotals.
@@ -8513,20 +8561,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IItemTotals);
 
             /** ItemTotals items. */
-            public items: number;
+            items: number;
 
             /** ItemTotals bytes. */
-            public bytes: number;
+            bytes: number;
 
             /** ItemTotals expiring. */
-            public expiring: number;
+            expiring: number;
 
             /**
              * Creates a new ItemTotals instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ItemTotals instance
              */
-            public static create(properties?: mokv.v1.IItemTotals): mokv.v1.ItemTotals;
+            static create(properties?: mokv.v1.IItemTotals): mokv.v1.ItemTotals;
 
             /**
              * Encodes the specified ItemTotals message. Does not implicitly {@link mokv.v1.ItemTotals.verify|verify} messages.
@@ -8534,7 +8582,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IItemTotals, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IItemTotals, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ItemTotals message from the specified reader or buffer.
@@ -8544,7 +8592,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ItemTotals;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ItemTotals;
         }
 
         /** Properties of a RestoreSnapshotResponse. */
@@ -8564,7 +8612,7 @@ export namespace mokv {
         }
 
         /** Represents a RestoreSnapshotResponse. */
-        class RestoreSnapshotResponse implements IRestoreSnapshotResponse {
+        class RestoreSnapshotResponse {
 
             /**
              * Constructs a new RestoreSnapshotResponse.
@@ -8573,23 +8621,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRestoreSnapshotResponse);
 
             /** RestoreSnapshotResponse revision. */
-            public revision: number;
+            revision: number;
 
             /** RestoreSnapshotResponse keys. */
-            public keys: number;
+            keys: number;
 
             /** RestoreSnapshotResponse keysBefore. */
-            public keysBefore: number;
+            keysBefore: number;
 
             /** RestoreSnapshotResponse keepsVersions. */
-            public keepsVersions: boolean;
+            keepsVersions: boolean;
 
             /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RestoreSnapshotResponse instance
              */
-            public static create(properties?: mokv.v1.IRestoreSnapshotResponse): mokv.v1.RestoreSnapshotResponse;
+            static create(properties?: mokv.v1.IRestoreSnapshotResponse): mokv.v1.RestoreSnapshotResponse;
 
             /**
              * Encodes the specified RestoreSnapshotResponse message. Does not implicitly {@link mokv.v1.RestoreSnapshotResponse.verify|verify} messages.
@@ -8597,7 +8645,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRestoreSnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RestoreSnapshotResponse message from the specified reader or buffer.
@@ -8607,7 +8655,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreSnapshotResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RestoreSnapshotResponse;
         }
 
         /** Properties of a CompactRequest. */
@@ -8615,7 +8663,7 @@ export namespace mokv {
         }
 
         /** Represents a CompactRequest. */
-        class CompactRequest implements ICompactRequest {
+        class CompactRequest {
 
             /**
              * Constructs a new CompactRequest.
@@ -8628,7 +8676,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns CompactRequest instance
              */
-            public static create(properties?: mokv.v1.ICompactRequest): mokv.v1.CompactRequest;
+            static create(properties?: mokv.v1.ICompactRequest): mokv.v1.CompactRequest;
 
             /**
              * Encodes the specified CompactRequest message. Does not implicitly {@link mokv.v1.CompactRequest.verify|verify} messages.
@@ -8636,7 +8684,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICompactRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CompactRequest message from the specified reader or buffer.
@@ -8646,7 +8694,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CompactRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CompactRequest;
         }
 
         /** Properties of a CompactResponse. */
@@ -8657,7 +8705,7 @@ export namespace mokv {
         }
 
         /** Represents a CompactResponse. */
-        class CompactResponse implements ICompactResponse {
+        class CompactResponse {
 
             /**
              * Constructs a new CompactResponse.
@@ -8666,14 +8714,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICompactResponse);
 
             /** CompactResponse snapshotIndex. */
-            public snapshotIndex: number;
+            snapshotIndex: number;
 
             /**
              * Creates a new CompactResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CompactResponse instance
              */
-            public static create(properties?: mokv.v1.ICompactResponse): mokv.v1.CompactResponse;
+            static create(properties?: mokv.v1.ICompactResponse): mokv.v1.CompactResponse;
 
             /**
              * Encodes the specified CompactResponse message. Does not implicitly {@link mokv.v1.CompactResponse.verify|verify} messages.
@@ -8681,7 +8729,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICompactResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICompactResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CompactResponse message from the specified reader or buffer.
@@ -8691,7 +8739,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CompactResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CompactResponse;
         }
 
         /** Properties of a ReloadRequest. */
@@ -8699,7 +8747,7 @@ export namespace mokv {
         }
 
         /** Represents a ReloadRequest. */
-        class ReloadRequest implements IReloadRequest {
+        class ReloadRequest {
 
             /**
              * Constructs a new ReloadRequest.
@@ -8712,7 +8760,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ReloadRequest instance
              */
-            public static create(properties?: mokv.v1.IReloadRequest): mokv.v1.ReloadRequest;
+            static create(properties?: mokv.v1.IReloadRequest): mokv.v1.ReloadRequest;
 
             /**
              * Encodes the specified ReloadRequest message. Does not implicitly {@link mokv.v1.ReloadRequest.verify|verify} messages.
@@ -8720,7 +8768,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IReloadRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ReloadRequest message from the specified reader or buffer.
@@ -8730,7 +8778,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ReloadRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ReloadRequest;
         }
 
         /** Properties of a ReloadResponse. */
@@ -8738,7 +8786,7 @@ export namespace mokv {
         }
 
         /** Represents a ReloadResponse. */
-        class ReloadResponse implements IReloadResponse {
+        class ReloadResponse {
 
             /**
              * Constructs a new ReloadResponse.
@@ -8751,7 +8799,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ReloadResponse instance
              */
-            public static create(properties?: mokv.v1.IReloadResponse): mokv.v1.ReloadResponse;
+            static create(properties?: mokv.v1.IReloadResponse): mokv.v1.ReloadResponse;
 
             /**
              * Encodes the specified ReloadResponse message. Does not implicitly {@link mokv.v1.ReloadResponse.verify|verify} messages.
@@ -8759,7 +8807,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IReloadResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IReloadResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ReloadResponse message from the specified reader or buffer.
@@ -8769,7 +8817,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ReloadResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ReloadResponse;
         }
 
         /** Properties of a SetLogLevelRequest. */
@@ -8780,7 +8828,7 @@ export namespace mokv {
         }
 
         /** Represents a SetLogLevelRequest. */
-        class SetLogLevelRequest implements ISetLogLevelRequest {
+        class SetLogLevelRequest {
 
             /**
              * Constructs a new SetLogLevelRequest.
@@ -8789,14 +8837,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetLogLevelRequest);
 
             /** SetLogLevelRequest level. */
-            public level: string;
+            level: string;
 
             /**
              * Creates a new SetLogLevelRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetLogLevelRequest instance
              */
-            public static create(properties?: mokv.v1.ISetLogLevelRequest): mokv.v1.SetLogLevelRequest;
+            static create(properties?: mokv.v1.ISetLogLevelRequest): mokv.v1.SetLogLevelRequest;
 
             /**
              * Encodes the specified SetLogLevelRequest message. Does not implicitly {@link mokv.v1.SetLogLevelRequest.verify|verify} messages.
@@ -8804,7 +8852,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetLogLevelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetLogLevelRequest message from the specified reader or buffer.
@@ -8814,7 +8862,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetLogLevelRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetLogLevelRequest;
         }
 
         /** Properties of a SetLogLevelResponse. */
@@ -8825,7 +8873,7 @@ export namespace mokv {
         }
 
         /** Represents a SetLogLevelResponse. */
-        class SetLogLevelResponse implements ISetLogLevelResponse {
+        class SetLogLevelResponse {
 
             /**
              * Constructs a new SetLogLevelResponse.
@@ -8834,14 +8882,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetLogLevelResponse);
 
             /** SetLogLevelResponse level. */
-            public level: string;
+            level: string;
 
             /**
              * Creates a new SetLogLevelResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetLogLevelResponse instance
              */
-            public static create(properties?: mokv.v1.ISetLogLevelResponse): mokv.v1.SetLogLevelResponse;
+            static create(properties?: mokv.v1.ISetLogLevelResponse): mokv.v1.SetLogLevelResponse;
 
             /**
              * Encodes the specified SetLogLevelResponse message. Does not implicitly {@link mokv.v1.SetLogLevelResponse.verify|verify} messages.
@@ -8849,7 +8897,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetLogLevelResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetLogLevelResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetLogLevelResponse message from the specified reader or buffer.
@@ -8859,7 +8907,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetLogLevelResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetLogLevelResponse;
         }
 
         /** Properties of a DrainRequest. */
@@ -8870,7 +8918,7 @@ export namespace mokv {
         }
 
         /** Represents a DrainRequest. */
-        class DrainRequest implements IDrainRequest {
+        class DrainRequest {
 
             /**
              * Constructs a new DrainRequest.
@@ -8879,14 +8927,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDrainRequest);
 
             /** DrainRequest drained. */
-            public drained: boolean;
+            drained: boolean;
 
             /**
              * Creates a new DrainRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DrainRequest instance
              */
-            public static create(properties?: mokv.v1.IDrainRequest): mokv.v1.DrainRequest;
+            static create(properties?: mokv.v1.IDrainRequest): mokv.v1.DrainRequest;
 
             /**
              * Encodes the specified DrainRequest message. Does not implicitly {@link mokv.v1.DrainRequest.verify|verify} messages.
@@ -8894,7 +8942,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDrainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DrainRequest message from the specified reader or buffer.
@@ -8904,7 +8952,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DrainRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DrainRequest;
         }
 
         /** Properties of a DrainResponse. */
@@ -8912,7 +8960,7 @@ export namespace mokv {
         }
 
         /** Represents a DrainResponse. */
-        class DrainResponse implements IDrainResponse {
+        class DrainResponse {
 
             /**
              * Constructs a new DrainResponse.
@@ -8925,7 +8973,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns DrainResponse instance
              */
-            public static create(properties?: mokv.v1.IDrainResponse): mokv.v1.DrainResponse;
+            static create(properties?: mokv.v1.IDrainResponse): mokv.v1.DrainResponse;
 
             /**
              * Encodes the specified DrainResponse message. Does not implicitly {@link mokv.v1.DrainResponse.verify|verify} messages.
@@ -8933,7 +8981,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDrainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDrainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DrainResponse message from the specified reader or buffer.
@@ -8943,7 +8991,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DrainResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DrainResponse;
         }
 
         /** Properties of a WhoAmIRequest. */
@@ -8951,7 +8999,7 @@ export namespace mokv {
         }
 
         /** Represents a WhoAmIRequest. */
-        class WhoAmIRequest implements IWhoAmIRequest {
+        class WhoAmIRequest {
 
             /**
              * Constructs a new WhoAmIRequest.
@@ -8964,7 +9012,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns WhoAmIRequest instance
              */
-            public static create(properties?: mokv.v1.IWhoAmIRequest): mokv.v1.WhoAmIRequest;
+            static create(properties?: mokv.v1.IWhoAmIRequest): mokv.v1.WhoAmIRequest;
 
             /**
              * Encodes the specified WhoAmIRequest message. Does not implicitly {@link mokv.v1.WhoAmIRequest.verify|verify} messages.
@@ -8972,7 +9020,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWhoAmIRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoAmIRequest message from the specified reader or buffer.
@@ -8982,7 +9030,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoAmIRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoAmIRequest;
         }
 
         /** Properties of a WhoAmIResponse. */
@@ -9011,7 +9059,7 @@ export namespace mokv {
         }
 
         /** Represents a WhoAmIResponse. */
-        class WhoAmIResponse implements IWhoAmIResponse {
+        class WhoAmIResponse {
 
             /**
              * Constructs a new WhoAmIResponse.
@@ -9020,32 +9068,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWhoAmIResponse);
 
             /** WhoAmIResponse user. */
-            public user: string;
+            user: string;
 
             /** WhoAmIResponse roles. */
-            public roles: string[];
+            roles: string[];
 
             /** WhoAmIResponse rules. */
-            public rules: string[];
+            rules: string[];
 
             /** WhoAmIResponse nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** WhoAmIResponse tokenId. */
-            public tokenId: string;
+            tokenId: string;
 
             /** WhoAmIResponse takesTokens. */
-            public takesTokens: boolean;
+            takesTokens: boolean;
 
             /** WhoAmIResponse hasClientAuth. */
-            public hasClientAuth?: (boolean|null);
+            hasClientAuth?: (boolean|null);
 
             /**
              * Creates a new WhoAmIResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WhoAmIResponse instance
              */
-            public static create(properties?: mokv.v1.IWhoAmIResponse): mokv.v1.WhoAmIResponse;
+            static create(properties?: mokv.v1.IWhoAmIResponse): mokv.v1.WhoAmIResponse;
 
             /**
              * Encodes the specified WhoAmIResponse message. Does not implicitly {@link mokv.v1.WhoAmIResponse.verify|verify} messages.
@@ -9053,7 +9101,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoAmIResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWhoAmIResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoAmIResponse message from the specified reader or buffer.
@@ -9063,7 +9111,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoAmIResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoAmIResponse;
         }
 
         /** Properties of an ExplainRequest. */
@@ -9080,7 +9128,7 @@ export namespace mokv {
         }
 
         /** Represents an ExplainRequest. */
-        class ExplainRequest implements IExplainRequest {
+        class ExplainRequest {
 
             /**
              * Constructs a new ExplainRequest.
@@ -9089,20 +9137,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IExplainRequest);
 
             /** ExplainRequest user. */
-            public user: string;
+            user: string;
 
             /** ExplainRequest action. */
-            public action: string;
+            action: string;
 
             /** ExplainRequest object. */
-            public object: string;
+            object: string;
 
             /**
              * Creates a new ExplainRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ExplainRequest instance
              */
-            public static create(properties?: mokv.v1.IExplainRequest): mokv.v1.ExplainRequest;
+            static create(properties?: mokv.v1.IExplainRequest): mokv.v1.ExplainRequest;
 
             /**
              * Encodes the specified ExplainRequest message. Does not implicitly {@link mokv.v1.ExplainRequest.verify|verify} messages.
@@ -9110,7 +9158,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IExplainRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExplainRequest message from the specified reader or buffer.
@@ -9120,7 +9168,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExplainRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExplainRequest;
         }
 
         /** Properties of an ExplainResponse. */
@@ -9152,7 +9200,7 @@ export namespace mokv {
         }
 
         /** Represents an ExplainResponse. */
-        class ExplainResponse implements IExplainResponse {
+        class ExplainResponse {
 
             /**
              * Constructs a new ExplainResponse.
@@ -9161,35 +9209,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IExplainResponse);
 
             /** ExplainResponse allowed. */
-            public allowed: boolean;
+            allowed: boolean;
 
             /** ExplainResponse rules. */
-            public rules: string[];
+            rules: string[];
 
             /** ExplainResponse nearest. */
-            public nearest: string;
+            nearest: string;
 
             /** ExplainResponse grant. */
-            public grant: string;
+            grant: string;
 
             /** ExplainResponse roles. */
-            public roles: string[];
+            roles: string[];
 
             /** ExplainResponse origins. */
-            public origins: string[];
+            origins: string[];
 
             /** ExplainResponse grantCommand. */
-            public grantCommand: string;
+            grantCommand: string;
 
             /** ExplainResponse partialRules. */
-            public partialRules: string[];
+            partialRules: string[];
 
             /**
              * Creates a new ExplainResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ExplainResponse instance
              */
-            public static create(properties?: mokv.v1.IExplainResponse): mokv.v1.ExplainResponse;
+            static create(properties?: mokv.v1.IExplainResponse): mokv.v1.ExplainResponse;
 
             /**
              * Encodes the specified ExplainResponse message. Does not implicitly {@link mokv.v1.ExplainResponse.verify|verify} messages.
@@ -9197,7 +9245,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExplainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IExplainResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExplainResponse message from the specified reader or buffer.
@@ -9207,7 +9255,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExplainResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExplainResponse;
         }
 
         /** Properties of a WhoCanRequest. */
@@ -9221,7 +9269,7 @@ export namespace mokv {
         }
 
         /** Represents a WhoCanRequest. */
-        class WhoCanRequest implements IWhoCanRequest {
+        class WhoCanRequest {
 
             /**
              * Constructs a new WhoCanRequest.
@@ -9230,17 +9278,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWhoCanRequest);
 
             /** WhoCanRequest action. */
-            public action: string;
+            action: string;
 
             /** WhoCanRequest object. */
-            public object: string;
+            object: string;
 
             /**
              * Creates a new WhoCanRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WhoCanRequest instance
              */
-            public static create(properties?: mokv.v1.IWhoCanRequest): mokv.v1.WhoCanRequest;
+            static create(properties?: mokv.v1.IWhoCanRequest): mokv.v1.WhoCanRequest;
 
             /**
              * Encodes the specified WhoCanRequest message. Does not implicitly {@link mokv.v1.WhoCanRequest.verify|verify} messages.
@@ -9248,7 +9296,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWhoCanRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoCanRequest message from the specified reader or buffer.
@@ -9258,7 +9306,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoCanRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoCanRequest;
         }
 
         /** Properties of a WhoCanResponse. */
@@ -9278,7 +9326,7 @@ export namespace mokv {
         }
 
         /** Represents a WhoCanResponse. */
-        class WhoCanResponse implements IWhoCanResponse {
+        class WhoCanResponse {
 
             /**
              * Constructs a new WhoCanResponse.
@@ -9287,23 +9335,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWhoCanResponse);
 
             /** WhoCanResponse users. */
-            public users: string[];
+            users: string[];
 
             /** WhoCanResponse origins. */
-            public origins: string[];
+            origins: string[];
 
             /** WhoCanResponse isPrefix. */
-            public isPrefix: boolean;
+            isPrefix: boolean;
 
             /** WhoCanResponse partial. */
-            public partial: mokv.v1.IPartialAccess[];
+            partial: mokv.v1.IPartialAccess[];
 
             /**
              * Creates a new WhoCanResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WhoCanResponse instance
              */
-            public static create(properties?: mokv.v1.IWhoCanResponse): mokv.v1.WhoCanResponse;
+            static create(properties?: mokv.v1.IWhoCanResponse): mokv.v1.WhoCanResponse;
 
             /**
              * Encodes the specified WhoCanResponse message. Does not implicitly {@link mokv.v1.WhoCanResponse.verify|verify} messages.
@@ -9311,7 +9359,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWhoCanResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWhoCanResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WhoCanResponse message from the specified reader or buffer.
@@ -9321,7 +9369,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoCanResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WhoCanResponse;
         }
 
         /** Properties of a PartialAccess. */
@@ -9341,7 +9389,7 @@ export namespace mokv {
         }
 
         /** Represents a PartialAccess. */
-        class PartialAccess implements IPartialAccess {
+        class PartialAccess {
 
             /**
              * Constructs a new PartialAccess.
@@ -9350,23 +9398,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPartialAccess);
 
             /** PartialAccess user. */
-            public user: string;
+            user: string;
 
             /** PartialAccess origin. */
-            public origin: string;
+            origin: string;
 
             /** PartialAccess allowed. */
-            public allowed: string[];
+            allowed: string[];
 
             /** PartialAccess denied. */
-            public denied: string[];
+            denied: string[];
 
             /**
              * Creates a new PartialAccess instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PartialAccess instance
              */
-            public static create(properties?: mokv.v1.IPartialAccess): mokv.v1.PartialAccess;
+            static create(properties?: mokv.v1.IPartialAccess): mokv.v1.PartialAccess;
 
             /**
              * Encodes the specified PartialAccess message. Does not implicitly {@link mokv.v1.PartialAccess.verify|verify} messages.
@@ -9374,7 +9422,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPartialAccess, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPartialAccess, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PartialAccess message from the specified reader or buffer.
@@ -9384,7 +9432,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PartialAccess;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PartialAccess;
         }
 
         /** Properties of a GetPolicyRequest. */
@@ -9392,7 +9440,7 @@ export namespace mokv {
         }
 
         /** Represents a GetPolicyRequest. */
-        class GetPolicyRequest implements IGetPolicyRequest {
+        class GetPolicyRequest {
 
             /**
              * Constructs a new GetPolicyRequest.
@@ -9405,7 +9453,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns GetPolicyRequest instance
              */
-            public static create(properties?: mokv.v1.IGetPolicyRequest): mokv.v1.GetPolicyRequest;
+            static create(properties?: mokv.v1.IGetPolicyRequest): mokv.v1.GetPolicyRequest;
 
             /**
              * Encodes the specified GetPolicyRequest message. Does not implicitly {@link mokv.v1.GetPolicyRequest.verify|verify} messages.
@@ -9413,7 +9461,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetPolicyRequest message from the specified reader or buffer.
@@ -9423,7 +9471,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetPolicyRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetPolicyRequest;
         }
 
         /** Properties of a GetPolicyResponse. */
@@ -9452,7 +9500,7 @@ export namespace mokv {
         }
 
         /** Represents a GetPolicyResponse. */
-        class GetPolicyResponse implements IGetPolicyResponse {
+        class GetPolicyResponse {
 
             /**
              * Constructs a new GetPolicyResponse.
@@ -9461,32 +9509,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IGetPolicyResponse);
 
             /** GetPolicyResponse policy. */
-            public policy: string;
+            policy: string;
 
             /** GetPolicyResponse model. */
-            public model: string;
+            model: string;
 
             /** GetPolicyResponse digest. */
-            public digest: string;
+            digest: string;
 
             /** GetPolicyResponse file. */
-            public file: string;
+            file: string;
 
             /** GetPolicyResponse refusal. */
-            public refusal: string;
+            refusal: string;
 
             /** GetPolicyResponse version. */
-            public version?: (number|null);
+            version?: (number|null);
 
             /** GetPolicyResponse membersDiffer. */
-            public membersDiffer?: (boolean|null);
+            membersDiffer?: (boolean|null);
 
             /**
              * Creates a new GetPolicyResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns GetPolicyResponse instance
              */
-            public static create(properties?: mokv.v1.IGetPolicyResponse): mokv.v1.GetPolicyResponse;
+            static create(properties?: mokv.v1.IGetPolicyResponse): mokv.v1.GetPolicyResponse;
 
             /**
              * Encodes the specified GetPolicyResponse message. Does not implicitly {@link mokv.v1.GetPolicyResponse.verify|verify} messages.
@@ -9494,7 +9542,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetPolicyResponse message from the specified reader or buffer.
@@ -9504,7 +9552,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetPolicyResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetPolicyResponse;
         }
 
         /** Properties of a SetPolicyRequest. */
@@ -9524,7 +9572,7 @@ export namespace mokv {
         }
 
         /** Represents a SetPolicyRequest. */
-        class SetPolicyRequest implements ISetPolicyRequest {
+        class SetPolicyRequest {
 
             /**
              * Constructs a new SetPolicyRequest.
@@ -9533,23 +9581,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetPolicyRequest);
 
             /** SetPolicyRequest policy. */
-            public policy: string;
+            policy: string;
 
             /** SetPolicyRequest validateOnly. */
-            public validateOnly: boolean;
+            validateOnly: boolean;
 
             /** SetPolicyRequest expectedDigest. */
-            public expectedDigest: string;
+            expectedDigest: string;
 
             /** SetPolicyRequest model. */
-            public model?: (string|null);
+            model?: (string|null);
 
             /**
              * Creates a new SetPolicyRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetPolicyRequest instance
              */
-            public static create(properties?: mokv.v1.ISetPolicyRequest): mokv.v1.SetPolicyRequest;
+            static create(properties?: mokv.v1.ISetPolicyRequest): mokv.v1.SetPolicyRequest;
 
             /**
              * Encodes the specified SetPolicyRequest message. Does not implicitly {@link mokv.v1.SetPolicyRequest.verify|verify} messages.
@@ -9557,7 +9605,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetPolicyRequest message from the specified reader or buffer.
@@ -9567,7 +9615,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyRequest;
         }
 
         /** Properties of a CommitPolicyRequest. */
@@ -9581,7 +9629,7 @@ export namespace mokv {
         }
 
         /** Represents a CommitPolicyRequest. */
-        class CommitPolicyRequest implements ICommitPolicyRequest {
+        class CommitPolicyRequest {
 
             /**
              * Constructs a new CommitPolicyRequest.
@@ -9590,17 +9638,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICommitPolicyRequest);
 
             /** CommitPolicyRequest policy. */
-            public policy: string;
+            policy: string;
 
             /** CommitPolicyRequest model. */
-            public model?: (string|null);
+            model?: (string|null);
 
             /**
              * Creates a new CommitPolicyRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CommitPolicyRequest instance
              */
-            public static create(properties?: mokv.v1.ICommitPolicyRequest): mokv.v1.CommitPolicyRequest;
+            static create(properties?: mokv.v1.ICommitPolicyRequest): mokv.v1.CommitPolicyRequest;
 
             /**
              * Encodes the specified CommitPolicyRequest message. Does not implicitly {@link mokv.v1.CommitPolicyRequest.verify|verify} messages.
@@ -9608,7 +9656,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommitPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICommitPolicyRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CommitPolicyRequest message from the specified reader or buffer.
@@ -9618,7 +9666,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitPolicyRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitPolicyRequest;
         }
 
         /** Properties of a SetPolicyResponse. */
@@ -9635,7 +9683,7 @@ export namespace mokv {
         }
 
         /** Represents a SetPolicyResponse. */
-        class SetPolicyResponse implements ISetPolicyResponse {
+        class SetPolicyResponse {
 
             /**
              * Constructs a new SetPolicyResponse.
@@ -9644,20 +9692,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetPolicyResponse);
 
             /** SetPolicyResponse digest. */
-            public digest: string;
+            digest: string;
 
             /** SetPolicyResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /** SetPolicyResponse modelTaken. */
-            public modelTaken: boolean;
+            modelTaken: boolean;
 
             /**
              * Creates a new SetPolicyResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetPolicyResponse instance
              */
-            public static create(properties?: mokv.v1.ISetPolicyResponse): mokv.v1.SetPolicyResponse;
+            static create(properties?: mokv.v1.ISetPolicyResponse): mokv.v1.SetPolicyResponse;
 
             /**
              * Encodes the specified SetPolicyResponse message. Does not implicitly {@link mokv.v1.SetPolicyResponse.verify|verify} messages.
@@ -9665,7 +9713,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetPolicyResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetPolicyResponse message from the specified reader or buffer.
@@ -9675,7 +9723,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetPolicyResponse;
         }
 
         /** Properties of a GetRotationRequest. */
@@ -9683,7 +9731,7 @@ export namespace mokv {
         }
 
         /** Represents a GetRotationRequest. */
-        class GetRotationRequest implements IGetRotationRequest {
+        class GetRotationRequest {
 
             /**
              * Constructs a new GetRotationRequest.
@@ -9696,7 +9744,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns GetRotationRequest instance
              */
-            public static create(properties?: mokv.v1.IGetRotationRequest): mokv.v1.GetRotationRequest;
+            static create(properties?: mokv.v1.IGetRotationRequest): mokv.v1.GetRotationRequest;
 
             /**
              * Encodes the specified GetRotationRequest message. Does not implicitly {@link mokv.v1.GetRotationRequest.verify|verify} messages.
@@ -9704,7 +9752,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGetRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGetRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GetRotationRequest message from the specified reader or buffer.
@@ -9714,7 +9762,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetRotationRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GetRotationRequest;
         }
 
         /** Properties of a RotationStatus. */
@@ -9746,7 +9794,7 @@ export namespace mokv {
         }
 
         /** Represents a RotationStatus. */
-        class RotationStatus implements IRotationStatus {
+        class RotationStatus {
 
             /**
              * Constructs a new RotationStatus.
@@ -9755,35 +9803,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRotationStatus);
 
             /** RotationStatus step. */
-            public step: string;
+            step: string;
 
             /** RotationStatus certificate. */
-            public certificate: string;
+            certificate: string;
 
             /** RotationStatus trustedMs. */
-            public trustedMs: number;
+            trustedMs: number;
 
             /** RotationStatus nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** RotationStatus signerFingerprint. */
-            public signerFingerprint: string;
+            signerFingerprint: string;
 
             /** RotationStatus failure. */
-            public failure: string;
+            failure: string;
 
             /** RotationStatus oldConnections. */
-            public oldConnections: string[];
+            oldConnections: string[];
 
             /** RotationStatus oldFingerprint. */
-            public oldFingerprint: string;
+            oldFingerprint: string;
 
             /**
              * Creates a new RotationStatus instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RotationStatus instance
              */
-            public static create(properties?: mokv.v1.IRotationStatus): mokv.v1.RotationStatus;
+            static create(properties?: mokv.v1.IRotationStatus): mokv.v1.RotationStatus;
 
             /**
              * Encodes the specified RotationStatus message. Does not implicitly {@link mokv.v1.RotationStatus.verify|verify} messages.
@@ -9791,7 +9839,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRotationStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationStatus message from the specified reader or buffer.
@@ -9801,7 +9849,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationStatus;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationStatus;
         }
 
         /** Properties of a RotationRequest. */
@@ -9818,7 +9866,7 @@ export namespace mokv {
         }
 
         /** Represents a RotationRequest. */
-        class RotationRequest implements IRotationRequest {
+        class RotationRequest {
 
             /**
              * Constructs a new RotationRequest.
@@ -9827,20 +9875,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRotationRequest);
 
             /** RotationRequest step. */
-            public step: string;
+            step: string;
 
             /** RotationRequest certificate. */
-            public certificate: string;
+            certificate: string;
 
             /** RotationRequest key. */
-            public key: string;
+            key: string;
 
             /**
              * Creates a new RotationRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RotationRequest instance
              */
-            public static create(properties?: mokv.v1.IRotationRequest): mokv.v1.RotationRequest;
+            static create(properties?: mokv.v1.IRotationRequest): mokv.v1.RotationRequest;
 
             /**
              * Encodes the specified RotationRequest message. Does not implicitly {@link mokv.v1.RotationRequest.verify|verify} messages.
@@ -9848,7 +9896,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRotationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationRequest message from the specified reader or buffer.
@@ -9858,7 +9906,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationRequest;
         }
 
         /** Properties of a RotationResponse. */
@@ -9869,7 +9917,7 @@ export namespace mokv {
         }
 
         /** Represents a RotationResponse. */
-        class RotationResponse implements IRotationResponse {
+        class RotationResponse {
 
             /**
              * Constructs a new RotationResponse.
@@ -9878,14 +9926,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRotationResponse);
 
             /** RotationResponse canceledInvitations. */
-            public canceledInvitations: number;
+            canceledInvitations: number;
 
             /**
              * Creates a new RotationResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RotationResponse instance
              */
-            public static create(properties?: mokv.v1.IRotationResponse): mokv.v1.RotationResponse;
+            static create(properties?: mokv.v1.IRotationResponse): mokv.v1.RotationResponse;
 
             /**
              * Encodes the specified RotationResponse message. Does not implicitly {@link mokv.v1.RotationResponse.verify|verify} messages.
@@ -9893,7 +9941,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRotationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRotationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RotationResponse message from the specified reader or buffer.
@@ -9903,7 +9951,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RotationResponse;
         }
 
         /** Properties of a Subject. */
@@ -9938,7 +9986,7 @@ export namespace mokv {
         }
 
         /** Represents a Subject. */
-        class Subject implements ISubject {
+        class Subject {
 
             /**
              * Constructs a new Subject.
@@ -9947,38 +9995,38 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISubject);
 
             /** Subject name. */
-            public name: string;
+            name: string;
 
             /** Subject isRole. */
-            public isRole: boolean;
+            isRole: boolean;
 
             /** Subject rules. */
-            public rules: mokv.v1.IAccessRule[];
+            rules: mokv.v1.IAccessRule[];
 
             /** Subject roles. */
-            public roles: string[];
+            roles: string[];
 
             /** Subject hasPassword. */
-            public hasPassword: boolean;
+            hasPassword: boolean;
 
             /** Subject tokens. */
-            public tokens: mokv.v1.IToken[];
+            tokens: mokv.v1.IToken[];
 
             /** Subject certificates. */
-            public certificates: mokv.v1.IIssuedCertificate[];
+            certificates: mokv.v1.IIssuedCertificate[];
 
             /** Subject createdMs. */
-            public createdMs: number;
+            createdMs: number;
 
             /** Subject fileRules. */
-            public fileRules: string[];
+            fileRules: string[];
 
             /**
              * Creates a new Subject instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Subject instance
              */
-            public static create(properties?: mokv.v1.ISubject): mokv.v1.Subject;
+            static create(properties?: mokv.v1.ISubject): mokv.v1.Subject;
 
             /**
              * Encodes the specified Subject message. Does not implicitly {@link mokv.v1.Subject.verify|verify} messages.
@@ -9986,7 +10034,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubject, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISubject, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Subject message from the specified reader or buffer.
@@ -9996,7 +10044,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Subject;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Subject;
         }
 
         /** Properties of an AccessRule. */
@@ -10010,7 +10058,7 @@ export namespace mokv {
         }
 
         /** Represents an AccessRule. */
-        class AccessRule implements IAccessRule {
+        class AccessRule {
 
             /**
              * Constructs a new AccessRule.
@@ -10019,17 +10067,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IAccessRule);
 
             /** AccessRule action. */
-            public action: string;
+            action: string;
 
             /** AccessRule object. */
-            public object: string;
+            object: string;
 
             /**
              * Creates a new AccessRule instance using the specified properties.
              * @param [properties] Properties to set
              * @returns AccessRule instance
              */
-            public static create(properties?: mokv.v1.IAccessRule): mokv.v1.AccessRule;
+            static create(properties?: mokv.v1.IAccessRule): mokv.v1.AccessRule;
 
             /**
              * Encodes the specified AccessRule message. Does not implicitly {@link mokv.v1.AccessRule.verify|verify} messages.
@@ -10037,7 +10085,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IAccessRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IAccessRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an AccessRule message from the specified reader or buffer.
@@ -10047,7 +10095,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AccessRule;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.AccessRule;
         }
 
         /** Properties of a Token. */
@@ -10070,7 +10118,7 @@ export namespace mokv {
         }
 
         /** Represents a Token. */
-        class Token implements IToken {
+        class Token {
 
             /**
              * Constructs a new Token.
@@ -10079,26 +10127,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IToken);
 
             /** Token id. */
-            public id: string;
+            id: string;
 
             /** Token user. */
-            public user: string;
+            user: string;
 
             /** Token createdMs. */
-            public createdMs: number;
+            createdMs: number;
 
             /** Token expiresMs. */
-            public expiresMs: number;
+            expiresMs: number;
 
             /** Token note. */
-            public note: string;
+            note: string;
 
             /**
              * Creates a new Token instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Token instance
              */
-            public static create(properties?: mokv.v1.IToken): mokv.v1.Token;
+            static create(properties?: mokv.v1.IToken): mokv.v1.Token;
 
             /**
              * Encodes the specified Token message. Does not implicitly {@link mokv.v1.Token.verify|verify} messages.
@@ -10106,7 +10154,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Token message from the specified reader or buffer.
@@ -10116,7 +10164,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Token;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Token;
         }
 
         /** Properties of an IssuedCertificate. */
@@ -10136,7 +10184,7 @@ export namespace mokv {
         }
 
         /** Represents an IssuedCertificate. */
-        class IssuedCertificate implements IIssuedCertificate {
+        class IssuedCertificate {
 
             /**
              * Constructs a new IssuedCertificate.
@@ -10145,23 +10193,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IIssuedCertificate);
 
             /** IssuedCertificate serial. */
-            public serial: string;
+            serial: string;
 
             /** IssuedCertificate expiresMs. */
-            public expiresMs: number;
+            expiresMs: number;
 
             /** IssuedCertificate issuedMs. */
-            public issuedMs: number;
+            issuedMs: number;
 
             /** IssuedCertificate issuer. */
-            public issuer: string;
+            issuer: string;
 
             /**
              * Creates a new IssuedCertificate instance using the specified properties.
              * @param [properties] Properties to set
              * @returns IssuedCertificate instance
              */
-            public static create(properties?: mokv.v1.IIssuedCertificate): mokv.v1.IssuedCertificate;
+            static create(properties?: mokv.v1.IIssuedCertificate): mokv.v1.IssuedCertificate;
 
             /**
              * Encodes the specified IssuedCertificate message. Does not implicitly {@link mokv.v1.IssuedCertificate.verify|verify} messages.
@@ -10169,7 +10217,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssuedCertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IIssuedCertificate, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssuedCertificate message from the specified reader or buffer.
@@ -10179,7 +10227,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssuedCertificate;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssuedCertificate;
         }
 
         /** Properties of a ListSubjectsRequest. */
@@ -10187,7 +10235,7 @@ export namespace mokv {
         }
 
         /** Represents a ListSubjectsRequest. */
-        class ListSubjectsRequest implements IListSubjectsRequest {
+        class ListSubjectsRequest {
 
             /**
              * Constructs a new ListSubjectsRequest.
@@ -10200,7 +10248,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ListSubjectsRequest instance
              */
-            public static create(properties?: mokv.v1.IListSubjectsRequest): mokv.v1.ListSubjectsRequest;
+            static create(properties?: mokv.v1.IListSubjectsRequest): mokv.v1.ListSubjectsRequest;
 
             /**
              * Encodes the specified ListSubjectsRequest message. Does not implicitly {@link mokv.v1.ListSubjectsRequest.verify|verify} messages.
@@ -10208,7 +10256,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListSubjectsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListSubjectsRequest message from the specified reader or buffer.
@@ -10218,7 +10266,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsRequest;
         }
 
         /** Properties of a ListSubjectsResponse. */
@@ -10229,7 +10277,7 @@ export namespace mokv {
         }
 
         /** Represents a ListSubjectsResponse. */
-        class ListSubjectsResponse implements IListSubjectsResponse {
+        class ListSubjectsResponse {
 
             /**
              * Constructs a new ListSubjectsResponse.
@@ -10238,14 +10286,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IListSubjectsResponse);
 
             /** ListSubjectsResponse subjects. */
-            public subjects: mokv.v1.ISubject[];
+            subjects: mokv.v1.ISubject[];
 
             /**
              * Creates a new ListSubjectsResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ListSubjectsResponse instance
              */
-            public static create(properties?: mokv.v1.IListSubjectsResponse): mokv.v1.ListSubjectsResponse;
+            static create(properties?: mokv.v1.IListSubjectsResponse): mokv.v1.ListSubjectsResponse;
 
             /**
              * Encodes the specified ListSubjectsResponse message. Does not implicitly {@link mokv.v1.ListSubjectsResponse.verify|verify} messages.
@@ -10253,7 +10301,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListSubjectsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListSubjectsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListSubjectsResponse message from the specified reader or buffer.
@@ -10263,7 +10311,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListSubjectsResponse;
         }
 
         /** Properties of a ChangeSubjectRequest. */
@@ -10298,7 +10346,7 @@ export namespace mokv {
         }
 
         /** Represents a ChangeSubjectRequest. */
-        class ChangeSubjectRequest implements IChangeSubjectRequest {
+        class ChangeSubjectRequest {
 
             /**
              * Constructs a new ChangeSubjectRequest.
@@ -10307,38 +10355,38 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IChangeSubjectRequest);
 
             /** ChangeSubjectRequest name. */
-            public name: string;
+            name: string;
 
             /** ChangeSubjectRequest isRole. */
-            public isRole: boolean;
+            isRole: boolean;
 
             /** ChangeSubjectRequest add. */
-            public add: boolean;
+            add: boolean;
 
             /** ChangeSubjectRequest grant. */
-            public grant: mokv.v1.IAccessRule[];
+            grant: mokv.v1.IAccessRule[];
 
             /** ChangeSubjectRequest revoke. */
-            public revoke: mokv.v1.IAccessRule[];
+            revoke: mokv.v1.IAccessRule[];
 
             /** ChangeSubjectRequest grantRoles. */
-            public grantRoles: string[];
+            grantRoles: string[];
 
             /** ChangeSubjectRequest revokeRoles. */
-            public revokeRoles: string[];
+            revokeRoles: string[];
 
             /** ChangeSubjectRequest password. */
-            public password?: (string|null);
+            password?: (string|null);
 
             /** ChangeSubjectRequest certificate. */
-            public certificate?: (mokv.v1.IIssuedCertificate|null);
+            certificate?: (mokv.v1.IIssuedCertificate|null);
 
             /**
              * Creates a new ChangeSubjectRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ChangeSubjectRequest instance
              */
-            public static create(properties?: mokv.v1.IChangeSubjectRequest): mokv.v1.ChangeSubjectRequest;
+            static create(properties?: mokv.v1.IChangeSubjectRequest): mokv.v1.ChangeSubjectRequest;
 
             /**
              * Encodes the specified ChangeSubjectRequest message. Does not implicitly {@link mokv.v1.ChangeSubjectRequest.verify|verify} messages.
@@ -10346,7 +10394,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IChangeSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IChangeSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ChangeSubjectRequest message from the specified reader or buffer.
@@ -10356,7 +10404,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ChangeSubjectRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ChangeSubjectRequest;
         }
 
         /** Properties of an IssueCertificateRequest. */
@@ -10373,7 +10421,7 @@ export namespace mokv {
         }
 
         /** Represents an IssueCertificateRequest. */
-        class IssueCertificateRequest implements IIssueCertificateRequest {
+        class IssueCertificateRequest {
 
             /**
              * Constructs a new IssueCertificateRequest.
@@ -10382,20 +10430,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IIssueCertificateRequest);
 
             /** IssueCertificateRequest change. */
-            public change?: (mokv.v1.IChangeSubjectRequest|null);
+            change?: (mokv.v1.IChangeSubjectRequest|null);
 
             /** IssueCertificateRequest publicKey. */
-            public publicKey: Uint8Array;
+            publicKey: Uint8Array;
 
             /** IssueCertificateRequest ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /**
              * Creates a new IssueCertificateRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns IssueCertificateRequest instance
              */
-            public static create(properties?: mokv.v1.IIssueCertificateRequest): mokv.v1.IssueCertificateRequest;
+            static create(properties?: mokv.v1.IIssueCertificateRequest): mokv.v1.IssueCertificateRequest;
 
             /**
              * Encodes the specified IssueCertificateRequest message. Does not implicitly {@link mokv.v1.IssueCertificateRequest.verify|verify} messages.
@@ -10403,7 +10451,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IIssueCertificateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssueCertificateRequest message from the specified reader or buffer.
@@ -10413,7 +10461,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateRequest;
         }
 
         /** Properties of an IssueCertificateResponse. */
@@ -10433,7 +10481,7 @@ export namespace mokv {
         }
 
         /** Represents an IssueCertificateResponse. */
-        class IssueCertificateResponse implements IIssueCertificateResponse {
+        class IssueCertificateResponse {
 
             /**
              * Constructs a new IssueCertificateResponse.
@@ -10442,23 +10490,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IIssueCertificateResponse);
 
             /** IssueCertificateResponse subject. */
-            public subject?: (mokv.v1.ISubject|null);
+            subject?: (mokv.v1.ISubject|null);
 
             /** IssueCertificateResponse certificate. */
-            public certificate: string;
+            certificate: string;
 
             /** IssueCertificateResponse ca. */
-            public ca: string;
+            ca: string;
 
             /** IssueCertificateResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /**
              * Creates a new IssueCertificateResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns IssueCertificateResponse instance
              */
-            public static create(properties?: mokv.v1.IIssueCertificateResponse): mokv.v1.IssueCertificateResponse;
+            static create(properties?: mokv.v1.IIssueCertificateResponse): mokv.v1.IssueCertificateResponse;
 
             /**
              * Encodes the specified IssueCertificateResponse message. Does not implicitly {@link mokv.v1.IssueCertificateResponse.verify|verify} messages.
@@ -10466,7 +10514,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IIssueCertificateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IIssueCertificateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an IssueCertificateResponse message from the specified reader or buffer.
@@ -10476,7 +10524,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IssueCertificateResponse;
         }
 
         /** Properties of a RemoveSubjectRequest. */
@@ -10490,7 +10538,7 @@ export namespace mokv {
         }
 
         /** Represents a RemoveSubjectRequest. */
-        class RemoveSubjectRequest implements IRemoveSubjectRequest {
+        class RemoveSubjectRequest {
 
             /**
              * Constructs a new RemoveSubjectRequest.
@@ -10499,17 +10547,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRemoveSubjectRequest);
 
             /** RemoveSubjectRequest name. */
-            public name: string;
+            name: string;
 
             /** RemoveSubjectRequest isRole. */
-            public isRole: boolean;
+            isRole: boolean;
 
             /**
              * Creates a new RemoveSubjectRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RemoveSubjectRequest instance
              */
-            public static create(properties?: mokv.v1.IRemoveSubjectRequest): mokv.v1.RemoveSubjectRequest;
+            static create(properties?: mokv.v1.IRemoveSubjectRequest): mokv.v1.RemoveSubjectRequest;
 
             /**
              * Encodes the specified RemoveSubjectRequest message. Does not implicitly {@link mokv.v1.RemoveSubjectRequest.verify|verify} messages.
@@ -10517,7 +10565,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRemoveSubjectRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RemoveSubjectRequest message from the specified reader or buffer.
@@ -10527,7 +10575,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveSubjectRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RemoveSubjectRequest;
         }
 
         /** Properties of a SubjectResponse. */
@@ -10547,7 +10595,7 @@ export namespace mokv {
         }
 
         /** Represents a SubjectResponse. */
-        class SubjectResponse implements ISubjectResponse {
+        class SubjectResponse {
 
             /**
              * Constructs a new SubjectResponse.
@@ -10556,23 +10604,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISubjectResponse);
 
             /** SubjectResponse subject. */
-            public subject?: (mokv.v1.ISubject|null);
+            subject?: (mokv.v1.ISubject|null);
 
             /** SubjectResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /** SubjectResponse certificatesRevoked. */
-            public certificatesRevoked: boolean;
+            certificatesRevoked: boolean;
 
             /** SubjectResponse revocationSkipped. */
-            public revocationSkipped: boolean;
+            revocationSkipped: boolean;
 
             /**
              * Creates a new SubjectResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SubjectResponse instance
              */
-            public static create(properties?: mokv.v1.ISubjectResponse): mokv.v1.SubjectResponse;
+            static create(properties?: mokv.v1.ISubjectResponse): mokv.v1.SubjectResponse;
 
             /**
              * Encodes the specified SubjectResponse message. Does not implicitly {@link mokv.v1.SubjectResponse.verify|verify} messages.
@@ -10580,7 +10628,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISubjectResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISubjectResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SubjectResponse message from the specified reader or buffer.
@@ -10590,7 +10638,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SubjectResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SubjectResponse;
         }
 
         /** Properties of a SetTokenAuthRequest. */
@@ -10604,7 +10652,7 @@ export namespace mokv {
         }
 
         /** Represents a SetTokenAuthRequest. */
-        class SetTokenAuthRequest implements ISetTokenAuthRequest {
+        class SetTokenAuthRequest {
 
             /**
              * Constructs a new SetTokenAuthRequest.
@@ -10613,17 +10661,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetTokenAuthRequest);
 
             /** SetTokenAuthRequest enabled. */
-            public enabled: boolean;
+            enabled: boolean;
 
             /** SetTokenAuthRequest force. */
-            public force: boolean;
+            force: boolean;
 
             /**
              * Creates a new SetTokenAuthRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetTokenAuthRequest instance
              */
-            public static create(properties?: mokv.v1.ISetTokenAuthRequest): mokv.v1.SetTokenAuthRequest;
+            static create(properties?: mokv.v1.ISetTokenAuthRequest): mokv.v1.SetTokenAuthRequest;
 
             /**
              * Encodes the specified SetTokenAuthRequest message. Does not implicitly {@link mokv.v1.SetTokenAuthRequest.verify|verify} messages.
@@ -10631,7 +10679,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetTokenAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetTokenAuthRequest message from the specified reader or buffer.
@@ -10641,7 +10689,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthRequest;
         }
 
         /** Properties of a SetTokenAuthResponse. */
@@ -10652,7 +10700,7 @@ export namespace mokv {
         }
 
         /** Represents a SetTokenAuthResponse. */
-        class SetTokenAuthResponse implements ISetTokenAuthResponse {
+        class SetTokenAuthResponse {
 
             /**
              * Constructs a new SetTokenAuthResponse.
@@ -10661,14 +10709,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetTokenAuthResponse);
 
             /** SetTokenAuthResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /**
              * Creates a new SetTokenAuthResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetTokenAuthResponse instance
              */
-            public static create(properties?: mokv.v1.ISetTokenAuthResponse): mokv.v1.SetTokenAuthResponse;
+            static create(properties?: mokv.v1.ISetTokenAuthResponse): mokv.v1.SetTokenAuthResponse;
 
             /**
              * Encodes the specified SetTokenAuthResponse message. Does not implicitly {@link mokv.v1.SetTokenAuthResponse.verify|verify} messages.
@@ -10676,7 +10724,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetTokenAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetTokenAuthResponse message from the specified reader or buffer.
@@ -10686,7 +10734,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetTokenAuthResponse;
         }
 
         /** Properties of a CreateTokenRequest. */
@@ -10703,7 +10751,7 @@ export namespace mokv {
         }
 
         /** Represents a CreateTokenRequest. */
-        class CreateTokenRequest implements ICreateTokenRequest {
+        class CreateTokenRequest {
 
             /**
              * Constructs a new CreateTokenRequest.
@@ -10712,20 +10760,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICreateTokenRequest);
 
             /** CreateTokenRequest user. */
-            public user: string;
+            user: string;
 
             /** CreateTokenRequest ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** CreateTokenRequest note. */
-            public note: string;
+            note: string;
 
             /**
              * Creates a new CreateTokenRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CreateTokenRequest instance
              */
-            public static create(properties?: mokv.v1.ICreateTokenRequest): mokv.v1.CreateTokenRequest;
+            static create(properties?: mokv.v1.ICreateTokenRequest): mokv.v1.CreateTokenRequest;
 
             /**
              * Encodes the specified CreateTokenRequest message. Does not implicitly {@link mokv.v1.CreateTokenRequest.verify|verify} messages.
@@ -10733,7 +10781,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICreateTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CreateTokenRequest message from the specified reader or buffer.
@@ -10743,7 +10791,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateTokenRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateTokenRequest;
         }
 
         /** Properties of a RevokeTokenRequest. */
@@ -10754,7 +10802,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeTokenRequest. */
-        class RevokeTokenRequest implements IRevokeTokenRequest {
+        class RevokeTokenRequest {
 
             /**
              * Constructs a new RevokeTokenRequest.
@@ -10763,14 +10811,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeTokenRequest);
 
             /** RevokeTokenRequest id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new RevokeTokenRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeTokenRequest instance
              */
-            public static create(properties?: mokv.v1.IRevokeTokenRequest): mokv.v1.RevokeTokenRequest;
+            static create(properties?: mokv.v1.IRevokeTokenRequest): mokv.v1.RevokeTokenRequest;
 
             /**
              * Encodes the specified RevokeTokenRequest message. Does not implicitly {@link mokv.v1.RevokeTokenRequest.verify|verify} messages.
@@ -10778,7 +10826,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeTokenRequest message from the specified reader or buffer.
@@ -10788,7 +10836,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeTokenRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeTokenRequest;
         }
 
         /** Properties of a TokenResponse. */
@@ -10805,7 +10853,7 @@ export namespace mokv {
         }
 
         /** Represents a TokenResponse. */
-        class TokenResponse implements ITokenResponse {
+        class TokenResponse {
 
             /**
              * Constructs a new TokenResponse.
@@ -10814,20 +10862,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITokenResponse);
 
             /** TokenResponse token. */
-            public token?: (mokv.v1.IToken|null);
+            token?: (mokv.v1.IToken|null);
 
             /** TokenResponse secret. */
-            public secret: string;
+            secret: string;
 
             /** TokenResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /**
              * Creates a new TokenResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TokenResponse instance
              */
-            public static create(properties?: mokv.v1.ITokenResponse): mokv.v1.TokenResponse;
+            static create(properties?: mokv.v1.ITokenResponse): mokv.v1.TokenResponse;
 
             /**
              * Encodes the specified TokenResponse message. Does not implicitly {@link mokv.v1.TokenResponse.verify|verify} messages.
@@ -10835,7 +10883,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TokenResponse message from the specified reader or buffer.
@@ -10845,7 +10893,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TokenResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TokenResponse;
         }
 
         /** Properties of a Revocation. */
@@ -10865,7 +10913,7 @@ export namespace mokv {
         }
 
         /** Represents a Revocation. */
-        class Revocation implements IRevocation {
+        class Revocation {
 
             /**
              * Constructs a new Revocation.
@@ -10874,23 +10922,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevocation);
 
             /** Revocation serial. */
-            public serial: string;
+            serial: string;
 
             /** Revocation user. */
-            public user: string;
+            user: string;
 
             /** Revocation revokedMs. */
-            public revokedMs: number;
+            revokedMs: number;
 
             /** Revocation expiresMs. */
-            public expiresMs: number;
+            expiresMs: number;
 
             /**
              * Creates a new Revocation instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Revocation instance
              */
-            public static create(properties?: mokv.v1.IRevocation): mokv.v1.Revocation;
+            static create(properties?: mokv.v1.IRevocation): mokv.v1.Revocation;
 
             /**
              * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.Revocation.verify|verify} messages.
@@ -10898,7 +10946,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Revocation message from the specified reader or buffer.
@@ -10908,7 +10956,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Revocation;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Revocation;
         }
 
         /** Properties of a RevocationTarget. */
@@ -10931,7 +10979,7 @@ export namespace mokv {
         }
 
         /** Represents a RevocationTarget. */
-        class RevocationTarget implements IRevocationTarget {
+        class RevocationTarget {
 
             /**
              * Constructs a new RevocationTarget.
@@ -10940,26 +10988,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevocationTarget);
 
             /** RevocationTarget user. */
-            public user: string;
+            user: string;
 
             /** RevocationTarget serial. */
-            public serial: string;
+            serial: string;
 
             /** RevocationTarget certificate. */
-            public certificate: string;
+            certificate: string;
 
             /** RevocationTarget clusterId. */
-            public clusterId: string;
+            clusterId: string;
 
             /** RevocationTarget maySkip. */
-            public maySkip: boolean;
+            maySkip: boolean;
 
             /**
              * Creates a new RevocationTarget instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevocationTarget instance
              */
-            public static create(properties?: mokv.v1.IRevocationTarget): mokv.v1.RevocationTarget;
+            static create(properties?: mokv.v1.IRevocationTarget): mokv.v1.RevocationTarget;
 
             /**
              * Encodes the specified RevocationTarget message. Does not implicitly {@link mokv.v1.RevocationTarget.verify|verify} messages.
@@ -10967,7 +11015,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevocationTarget, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevocationTarget, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevocationTarget message from the specified reader or buffer.
@@ -10977,7 +11025,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevocationTarget;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevocationTarget;
         }
 
         /** Properties of a RevokeCertificatesRequest. */
@@ -10991,7 +11039,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeCertificatesRequest. */
-        class RevokeCertificatesRequest implements IRevokeCertificatesRequest {
+        class RevokeCertificatesRequest {
 
             /**
              * Constructs a new RevokeCertificatesRequest.
@@ -11000,17 +11048,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeCertificatesRequest);
 
             /** RevokeCertificatesRequest targets. */
-            public targets: mokv.v1.IRevocationTarget[];
+            targets: mokv.v1.IRevocationTarget[];
 
             /** RevokeCertificatesRequest force. */
-            public force: boolean;
+            force: boolean;
 
             /**
              * Creates a new RevokeCertificatesRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeCertificatesRequest instance
              */
-            public static create(properties?: mokv.v1.IRevokeCertificatesRequest): mokv.v1.RevokeCertificatesRequest;
+            static create(properties?: mokv.v1.IRevokeCertificatesRequest): mokv.v1.RevokeCertificatesRequest;
 
             /**
              * Encodes the specified RevokeCertificatesRequest message. Does not implicitly {@link mokv.v1.RevokeCertificatesRequest.verify|verify} messages.
@@ -11018,7 +11066,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeCertificatesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeCertificatesRequest message from the specified reader or buffer.
@@ -11028,7 +11076,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesRequest;
         }
 
         /** Properties of a RevokeCertificatesResponse. */
@@ -11042,7 +11090,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeCertificatesResponse. */
-        class RevokeCertificatesResponse implements IRevokeCertificatesResponse {
+        class RevokeCertificatesResponse {
 
             /**
              * Constructs a new RevokeCertificatesResponse.
@@ -11051,17 +11099,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeCertificatesResponse);
 
             /** RevokeCertificatesResponse results. */
-            public results: mokv.v1.RevokeCertificatesResponse.IResult[];
+            results: mokv.v1.RevokeCertificatesResponse.IResult[];
 
             /** RevokeCertificatesResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /**
              * Creates a new RevokeCertificatesResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeCertificatesResponse instance
              */
-            public static create(properties?: mokv.v1.IRevokeCertificatesResponse): mokv.v1.RevokeCertificatesResponse;
+            static create(properties?: mokv.v1.IRevokeCertificatesResponse): mokv.v1.RevokeCertificatesResponse;
 
             /**
              * Encodes the specified RevokeCertificatesResponse message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.verify|verify} messages.
@@ -11069,7 +11117,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeCertificatesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeCertificatesResponse message from the specified reader or buffer.
@@ -11079,7 +11127,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse;
         }
 
         namespace RevokeCertificatesResponse {
@@ -11098,7 +11146,7 @@ export namespace mokv {
             }
 
             /** Represents a Result. */
-            class Result implements IResult {
+            class Result {
 
                 /**
                  * Constructs a new Result.
@@ -11107,20 +11155,20 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.RevokeCertificatesResponse.IResult);
 
                 /** Result revocations. */
-                public revocations: mokv.v1.IRevocation[];
+                revocations: mokv.v1.IRevocation[];
 
                 /** Result refusal. */
-                public refusal: string;
+                refusal: string;
 
                 /** Result hint. */
-                public hint: string;
+                hint: string;
 
                 /**
                  * Creates a new Result instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Result instance
                  */
-                public static create(properties?: mokv.v1.RevokeCertificatesResponse.IResult): mokv.v1.RevokeCertificatesResponse.Result;
+                static create(properties?: mokv.v1.RevokeCertificatesResponse.IResult): mokv.v1.RevokeCertificatesResponse.Result;
 
                 /**
                  * Encodes the specified Result message. Does not implicitly {@link mokv.v1.RevokeCertificatesResponse.Result.verify|verify} messages.
@@ -11128,7 +11176,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.RevokeCertificatesResponse.IResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Result message from the specified reader or buffer.
@@ -11138,7 +11186,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse.Result;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeCertificatesResponse.Result;
             }
         }
 
@@ -11147,7 +11195,7 @@ export namespace mokv {
         }
 
         /** Represents a ListRevocationsRequest. */
-        class ListRevocationsRequest implements IListRevocationsRequest {
+        class ListRevocationsRequest {
 
             /**
              * Constructs a new ListRevocationsRequest.
@@ -11160,7 +11208,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ListRevocationsRequest instance
              */
-            public static create(properties?: mokv.v1.IListRevocationsRequest): mokv.v1.ListRevocationsRequest;
+            static create(properties?: mokv.v1.IListRevocationsRequest): mokv.v1.ListRevocationsRequest;
 
             /**
              * Encodes the specified ListRevocationsRequest message. Does not implicitly {@link mokv.v1.ListRevocationsRequest.verify|verify} messages.
@@ -11168,7 +11216,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListRevocationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListRevocationsRequest message from the specified reader or buffer.
@@ -11178,7 +11226,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsRequest;
         }
 
         /** Properties of a ListRevocationsResponse. */
@@ -11189,7 +11237,7 @@ export namespace mokv {
         }
 
         /** Represents a ListRevocationsResponse. */
-        class ListRevocationsResponse implements IListRevocationsResponse {
+        class ListRevocationsResponse {
 
             /**
              * Constructs a new ListRevocationsResponse.
@@ -11198,14 +11246,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IListRevocationsResponse);
 
             /** ListRevocationsResponse revocations. */
-            public revocations: mokv.v1.IRevocation[];
+            revocations: mokv.v1.IRevocation[];
 
             /**
              * Creates a new ListRevocationsResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ListRevocationsResponse instance
              */
-            public static create(properties?: mokv.v1.IListRevocationsResponse): mokv.v1.ListRevocationsResponse;
+            static create(properties?: mokv.v1.IListRevocationsResponse): mokv.v1.ListRevocationsResponse;
 
             /**
              * Encodes the specified ListRevocationsResponse message. Does not implicitly {@link mokv.v1.ListRevocationsResponse.verify|verify} messages.
@@ -11213,7 +11261,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListRevocationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListRevocationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListRevocationsResponse message from the specified reader or buffer.
@@ -11223,7 +11271,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListRevocationsResponse;
         }
 
         /** Properties of a MembersRequest. */
@@ -11231,7 +11279,7 @@ export namespace mokv {
         }
 
         /** Represents a MembersRequest. */
-        class MembersRequest implements IMembersRequest {
+        class MembersRequest {
 
             /**
              * Constructs a new MembersRequest.
@@ -11244,7 +11292,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns MembersRequest instance
              */
-            public static create(properties?: mokv.v1.IMembersRequest): mokv.v1.MembersRequest;
+            static create(properties?: mokv.v1.IMembersRequest): mokv.v1.MembersRequest;
 
             /**
              * Encodes the specified MembersRequest message. Does not implicitly {@link mokv.v1.MembersRequest.verify|verify} messages.
@@ -11252,7 +11300,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IMembersRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MembersRequest message from the specified reader or buffer.
@@ -11262,7 +11310,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MembersRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MembersRequest;
         }
 
         /** Properties of a MembersResponse. */
@@ -11279,7 +11327,7 @@ export namespace mokv {
         }
 
         /** Represents a MembersResponse. */
-        class MembersResponse implements IMembersResponse {
+        class MembersResponse {
 
             /**
              * Constructs a new MembersResponse.
@@ -11288,20 +11336,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IMembersResponse);
 
             /** MembersResponse nodeId. */
-            public nodeId: string;
+            nodeId: string;
 
             /** MembersResponse encrypted. */
-            public encrypted: boolean;
+            encrypted: boolean;
 
             /** MembersResponse members. */
-            public members: mokv.v1.IPoolMember[];
+            members: mokv.v1.IPoolMember[];
 
             /**
              * Creates a new MembersResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns MembersResponse instance
              */
-            public static create(properties?: mokv.v1.IMembersResponse): mokv.v1.MembersResponse;
+            static create(properties?: mokv.v1.IMembersResponse): mokv.v1.MembersResponse;
 
             /**
              * Encodes the specified MembersResponse message. Does not implicitly {@link mokv.v1.MembersResponse.verify|verify} messages.
@@ -11309,7 +11357,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IMembersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IMembersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a MembersResponse message from the specified reader or buffer.
@@ -11319,7 +11367,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MembersResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.MembersResponse;
         }
 
         /** Properties of a PoolMember. */
@@ -11345,7 +11393,7 @@ export namespace mokv {
         }
 
         /** Represents a PoolMember. */
-        class PoolMember implements IPoolMember {
+        class PoolMember {
 
             /**
              * Constructs a new PoolMember.
@@ -11354,29 +11402,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPoolMember);
 
             /** PoolMember name. */
-            public name: string;
+            name: string;
 
             /** PoolMember addr. */
-            public addr: string;
+            addr: string;
 
             /** PoolMember status. */
-            public status: string;
+            status: string;
 
             /** PoolMember tags. */
-            public tags: { [k: string]: string };
+            tags: { [k: string]: string };
 
             /** PoolMember incarnation. */
-            public incarnation: number;
+            incarnation: number;
 
             /** PoolMember rttMs. */
-            public rttMs?: (number|null);
+            rttMs?: (number|null);
 
             /**
              * Creates a new PoolMember instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PoolMember instance
              */
-            public static create(properties?: mokv.v1.IPoolMember): mokv.v1.PoolMember;
+            static create(properties?: mokv.v1.IPoolMember): mokv.v1.PoolMember;
 
             /**
              * Encodes the specified PoolMember message. Does not implicitly {@link mokv.v1.PoolMember.verify|verify} messages.
@@ -11384,7 +11432,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolMember, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPoolMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PoolMember message from the specified reader or buffer.
@@ -11394,7 +11442,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PoolMember;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PoolMember;
         }
 
         /** Properties of a RttRequest. */
@@ -11408,7 +11456,7 @@ export namespace mokv {
         }
 
         /** Represents a RttRequest. */
-        class RttRequest implements IRttRequest {
+        class RttRequest {
 
             /**
              * Constructs a new RttRequest.
@@ -11417,17 +11465,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRttRequest);
 
             /** RttRequest from. */
-            public from: string;
+            from: string;
 
             /** RttRequest to. */
-            public to: string;
+            to: string;
 
             /**
              * Creates a new RttRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RttRequest instance
              */
-            public static create(properties?: mokv.v1.IRttRequest): mokv.v1.RttRequest;
+            static create(properties?: mokv.v1.IRttRequest): mokv.v1.RttRequest;
 
             /**
              * Encodes the specified RttRequest message. Does not implicitly {@link mokv.v1.RttRequest.verify|verify} messages.
@@ -11435,7 +11483,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRttRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RttRequest message from the specified reader or buffer.
@@ -11445,7 +11493,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RttRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RttRequest;
         }
 
         /** Properties of a RttResponse. */
@@ -11456,7 +11504,7 @@ export namespace mokv {
         }
 
         /** Represents a RttResponse. */
-        class RttResponse implements IRttResponse {
+        class RttResponse {
 
             /**
              * Constructs a new RttResponse.
@@ -11465,14 +11513,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRttResponse);
 
             /** RttResponse rttMs. */
-            public rttMs: number;
+            rttMs: number;
 
             /**
              * Creates a new RttResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RttResponse instance
              */
-            public static create(properties?: mokv.v1.IRttResponse): mokv.v1.RttResponse;
+            static create(properties?: mokv.v1.IRttResponse): mokv.v1.RttResponse;
 
             /**
              * Encodes the specified RttResponse message. Does not implicitly {@link mokv.v1.RttResponse.verify|verify} messages.
@@ -11480,7 +11528,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRttResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRttResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RttResponse message from the specified reader or buffer.
@@ -11490,7 +11538,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RttResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RttResponse;
         }
 
         /** Properties of an EventsRequest. */
@@ -11498,7 +11546,7 @@ export namespace mokv {
         }
 
         /** Represents an EventsRequest. */
-        class EventsRequest implements IEventsRequest {
+        class EventsRequest {
 
             /**
              * Constructs a new EventsRequest.
@@ -11511,7 +11559,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns EventsRequest instance
              */
-            public static create(properties?: mokv.v1.IEventsRequest): mokv.v1.EventsRequest;
+            static create(properties?: mokv.v1.IEventsRequest): mokv.v1.EventsRequest;
 
             /**
              * Encodes the specified EventsRequest message. Does not implicitly {@link mokv.v1.EventsRequest.verify|verify} messages.
@@ -11519,7 +11567,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IEventsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an EventsRequest message from the specified reader or buffer.
@@ -11529,7 +11577,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.EventsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.EventsRequest;
         }
 
         /** Properties of a PoolEvent. */
@@ -11552,7 +11600,7 @@ export namespace mokv {
         }
 
         /** Represents a PoolEvent. */
-        class PoolEvent implements IPoolEvent {
+        class PoolEvent {
 
             /**
              * Constructs a new PoolEvent.
@@ -11561,26 +11609,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IPoolEvent);
 
             /** PoolEvent timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** PoolEvent type. */
-            public type: string;
+            type: string;
 
             /** PoolEvent member. */
-            public member?: (mokv.v1.IPoolMember|null);
+            member?: (mokv.v1.IPoolMember|null);
 
             /** PoolEvent name. */
-            public name: string;
+            name: string;
 
             /** PoolEvent payload. */
-            public payload: Uint8Array;
+            payload: Uint8Array;
 
             /**
              * Creates a new PoolEvent instance using the specified properties.
              * @param [properties] Properties to set
              * @returns PoolEvent instance
              */
-            public static create(properties?: mokv.v1.IPoolEvent): mokv.v1.PoolEvent;
+            static create(properties?: mokv.v1.IPoolEvent): mokv.v1.PoolEvent;
 
             /**
              * Encodes the specified PoolEvent message. Does not implicitly {@link mokv.v1.PoolEvent.verify|verify} messages.
@@ -11588,7 +11636,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IPoolEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IPoolEvent, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a PoolEvent message from the specified reader or buffer.
@@ -11598,7 +11646,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PoolEvent;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PoolEvent;
         }
 
         /** Properties of a JoinRequest. */
@@ -11609,7 +11657,7 @@ export namespace mokv {
         }
 
         /** Represents a JoinRequest. */
-        class JoinRequest implements IJoinRequest {
+        class JoinRequest {
 
             /**
              * Constructs a new JoinRequest.
@@ -11618,14 +11666,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IJoinRequest);
 
             /** JoinRequest addrs. */
-            public addrs: string[];
+            addrs: string[];
 
             /**
              * Creates a new JoinRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns JoinRequest instance
              */
-            public static create(properties?: mokv.v1.IJoinRequest): mokv.v1.JoinRequest;
+            static create(properties?: mokv.v1.IJoinRequest): mokv.v1.JoinRequest;
 
             /**
              * Encodes the specified JoinRequest message. Does not implicitly {@link mokv.v1.JoinRequest.verify|verify} messages.
@@ -11633,7 +11681,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IJoinRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinRequest message from the specified reader or buffer.
@@ -11643,7 +11691,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinRequest;
         }
 
         /** Properties of a JoinResponse. */
@@ -11654,7 +11702,7 @@ export namespace mokv {
         }
 
         /** Represents a JoinResponse. */
-        class JoinResponse implements IJoinResponse {
+        class JoinResponse {
 
             /**
              * Constructs a new JoinResponse.
@@ -11663,14 +11711,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IJoinResponse);
 
             /** JoinResponse results. */
-            public results: mokv.v1.IJoinResult[];
+            results: mokv.v1.IJoinResult[];
 
             /**
              * Creates a new JoinResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns JoinResponse instance
              */
-            public static create(properties?: mokv.v1.IJoinResponse): mokv.v1.JoinResponse;
+            static create(properties?: mokv.v1.IJoinResponse): mokv.v1.JoinResponse;
 
             /**
              * Encodes the specified JoinResponse message. Does not implicitly {@link mokv.v1.JoinResponse.verify|verify} messages.
@@ -11678,7 +11726,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IJoinResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinResponse message from the specified reader or buffer.
@@ -11688,7 +11736,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinResponse;
         }
 
         /** Properties of a JoinResult. */
@@ -11702,7 +11750,7 @@ export namespace mokv {
         }
 
         /** Represents a JoinResult. */
-        class JoinResult implements IJoinResult {
+        class JoinResult {
 
             /**
              * Constructs a new JoinResult.
@@ -11711,17 +11759,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IJoinResult);
 
             /** JoinResult addr. */
-            public addr: string;
+            addr: string;
 
             /** JoinResult failure. */
-            public failure: string;
+            failure: string;
 
             /**
              * Creates a new JoinResult instance using the specified properties.
              * @param [properties] Properties to set
              * @returns JoinResult instance
              */
-            public static create(properties?: mokv.v1.IJoinResult): mokv.v1.JoinResult;
+            static create(properties?: mokv.v1.IJoinResult): mokv.v1.JoinResult;
 
             /**
              * Encodes the specified JoinResult message. Does not implicitly {@link mokv.v1.JoinResult.verify|verify} messages.
@@ -11729,7 +11777,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IJoinResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IJoinResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a JoinResult message from the specified reader or buffer.
@@ -11739,7 +11787,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinResult;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.JoinResult;
         }
 
         /** Properties of a ForceLeaveRequest. */
@@ -11753,7 +11801,7 @@ export namespace mokv {
         }
 
         /** Represents a ForceLeaveRequest. */
-        class ForceLeaveRequest implements IForceLeaveRequest {
+        class ForceLeaveRequest {
 
             /**
              * Constructs a new ForceLeaveRequest.
@@ -11762,17 +11810,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IForceLeaveRequest);
 
             /** ForceLeaveRequest name. */
-            public name: string;
+            name: string;
 
             /** ForceLeaveRequest prune. */
-            public prune: boolean;
+            prune: boolean;
 
             /**
              * Creates a new ForceLeaveRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ForceLeaveRequest instance
              */
-            public static create(properties?: mokv.v1.IForceLeaveRequest): mokv.v1.ForceLeaveRequest;
+            static create(properties?: mokv.v1.IForceLeaveRequest): mokv.v1.ForceLeaveRequest;
 
             /**
              * Encodes the specified ForceLeaveRequest message. Does not implicitly {@link mokv.v1.ForceLeaveRequest.verify|verify} messages.
@@ -11780,7 +11828,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IForceLeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForceLeaveRequest message from the specified reader or buffer.
@@ -11790,7 +11838,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForceLeaveRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForceLeaveRequest;
         }
 
         /** Properties of a ForceLeaveResponse. */
@@ -11798,7 +11846,7 @@ export namespace mokv {
         }
 
         /** Represents a ForceLeaveResponse. */
-        class ForceLeaveResponse implements IForceLeaveResponse {
+        class ForceLeaveResponse {
 
             /**
              * Constructs a new ForceLeaveResponse.
@@ -11811,7 +11859,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ForceLeaveResponse instance
              */
-            public static create(properties?: mokv.v1.IForceLeaveResponse): mokv.v1.ForceLeaveResponse;
+            static create(properties?: mokv.v1.IForceLeaveResponse): mokv.v1.ForceLeaveResponse;
 
             /**
              * Encodes the specified ForceLeaveResponse message. Does not implicitly {@link mokv.v1.ForceLeaveResponse.verify|verify} messages.
@@ -11819,7 +11867,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForceLeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IForceLeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForceLeaveResponse message from the specified reader or buffer.
@@ -11829,7 +11877,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForceLeaveResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForceLeaveResponse;
         }
 
         /** Properties of a LeaveRequest. */
@@ -11837,7 +11885,7 @@ export namespace mokv {
         }
 
         /** Represents a LeaveRequest. */
-        class LeaveRequest implements ILeaveRequest {
+        class LeaveRequest {
 
             /**
              * Constructs a new LeaveRequest.
@@ -11850,7 +11898,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns LeaveRequest instance
              */
-            public static create(properties?: mokv.v1.ILeaveRequest): mokv.v1.LeaveRequest;
+            static create(properties?: mokv.v1.ILeaveRequest): mokv.v1.LeaveRequest;
 
             /**
              * Encodes the specified LeaveRequest message. Does not implicitly {@link mokv.v1.LeaveRequest.verify|verify} messages.
@@ -11858,7 +11906,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeaveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeaveRequest message from the specified reader or buffer.
@@ -11868,7 +11916,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeaveRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeaveRequest;
         }
 
         /** Properties of a LeaveResponse. */
@@ -11876,7 +11924,7 @@ export namespace mokv {
         }
 
         /** Represents a LeaveResponse. */
-        class LeaveResponse implements ILeaveResponse {
+        class LeaveResponse {
 
             /**
              * Constructs a new LeaveResponse.
@@ -11889,7 +11937,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns LeaveResponse instance
              */
-            public static create(properties?: mokv.v1.ILeaveResponse): mokv.v1.LeaveResponse;
+            static create(properties?: mokv.v1.ILeaveResponse): mokv.v1.LeaveResponse;
 
             /**
              * Encodes the specified LeaveResponse message. Does not implicitly {@link mokv.v1.LeaveResponse.verify|verify} messages.
@@ -11897,7 +11945,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ILeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ILeaveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a LeaveResponse message from the specified reader or buffer.
@@ -11907,7 +11955,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeaveResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.LeaveResponse;
         }
 
         /** Properties of a KeysRequest. */
@@ -11921,7 +11969,7 @@ export namespace mokv {
         }
 
         /** Represents a KeysRequest. */
-        class KeysRequest implements IKeysRequest {
+        class KeysRequest {
 
             /**
              * Constructs a new KeysRequest.
@@ -11930,17 +11978,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeysRequest);
 
             /** KeysRequest operation. */
-            public operation: string;
+            operation: string;
 
             /** KeysRequest key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /**
              * Creates a new KeysRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeysRequest instance
              */
-            public static create(properties?: mokv.v1.IKeysRequest): mokv.v1.KeysRequest;
+            static create(properties?: mokv.v1.IKeysRequest): mokv.v1.KeysRequest;
 
             /**
              * Encodes the specified KeysRequest message. Does not implicitly {@link mokv.v1.KeysRequest.verify|verify} messages.
@@ -11948,7 +11996,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeysRequest message from the specified reader or buffer.
@@ -11958,7 +12006,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeysRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeysRequest;
         }
 
         /** Properties of a KeysResponse. */
@@ -11975,7 +12023,7 @@ export namespace mokv {
         }
 
         /** Represents a KeysResponse. */
-        class KeysResponse implements IKeysResponse {
+        class KeysResponse {
 
             /**
              * Constructs a new KeysResponse.
@@ -11984,20 +12032,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeysResponse);
 
             /** KeysResponse answers. */
-            public answers: mokv.v1.IKeyAnswer[];
+            answers: mokv.v1.IKeyAnswer[];
 
             /** KeysResponse shared. */
-            public shared: boolean;
+            shared: boolean;
 
             /** KeysResponse commitFailure. */
-            public commitFailure: string;
+            commitFailure: string;
 
             /**
              * Creates a new KeysResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeysResponse instance
              */
-            public static create(properties?: mokv.v1.IKeysResponse): mokv.v1.KeysResponse;
+            static create(properties?: mokv.v1.IKeysResponse): mokv.v1.KeysResponse;
 
             /**
              * Encodes the specified KeysResponse message. Does not implicitly {@link mokv.v1.KeysResponse.verify|verify} messages.
@@ -12005,7 +12053,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeysResponse message from the specified reader or buffer.
@@ -12015,7 +12063,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeysResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeysResponse;
         }
 
         /** Properties of a KeyAnswer. */
@@ -12038,7 +12086,7 @@ export namespace mokv {
         }
 
         /** Represents a KeyAnswer. */
-        class KeyAnswer implements IKeyAnswer {
+        class KeyAnswer {
 
             /**
              * Constructs a new KeyAnswer.
@@ -12047,26 +12095,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeyAnswer);
 
             /** KeyAnswer name. */
-            public name: string;
+            name: string;
 
             /** KeyAnswer ok. */
-            public ok: boolean;
+            ok: boolean;
 
             /** KeyAnswer message. */
-            public message: string;
+            message: string;
 
             /** KeyAnswer keys. */
-            public keys: string[];
+            keys: string[];
 
             /** KeyAnswer primaryKey. */
-            public primaryKey: string;
+            primaryKey: string;
 
             /**
              * Creates a new KeyAnswer instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeyAnswer instance
              */
-            public static create(properties?: mokv.v1.IKeyAnswer): mokv.v1.KeyAnswer;
+            static create(properties?: mokv.v1.IKeyAnswer): mokv.v1.KeyAnswer;
 
             /**
              * Encodes the specified KeyAnswer message. Does not implicitly {@link mokv.v1.KeyAnswer.verify|verify} messages.
@@ -12074,7 +12122,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeyAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeyAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeyAnswer message from the specified reader or buffer.
@@ -12084,7 +12132,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyAnswer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeyAnswer;
         }
 
         /** Properties of a SendEventRequest. */
@@ -12098,7 +12146,7 @@ export namespace mokv {
         }
 
         /** Represents a SendEventRequest. */
-        class SendEventRequest implements ISendEventRequest {
+        class SendEventRequest {
 
             /**
              * Constructs a new SendEventRequest.
@@ -12107,17 +12155,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISendEventRequest);
 
             /** SendEventRequest name. */
-            public name: string;
+            name: string;
 
             /** SendEventRequest payload. */
-            public payload: Uint8Array;
+            payload: Uint8Array;
 
             /**
              * Creates a new SendEventRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SendEventRequest instance
              */
-            public static create(properties?: mokv.v1.ISendEventRequest): mokv.v1.SendEventRequest;
+            static create(properties?: mokv.v1.ISendEventRequest): mokv.v1.SendEventRequest;
 
             /**
              * Encodes the specified SendEventRequest message. Does not implicitly {@link mokv.v1.SendEventRequest.verify|verify} messages.
@@ -12125,7 +12173,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISendEventRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SendEventRequest message from the specified reader or buffer.
@@ -12135,7 +12183,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SendEventRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SendEventRequest;
         }
 
         /** Properties of a SendEventResponse. */
@@ -12143,7 +12191,7 @@ export namespace mokv {
         }
 
         /** Represents a SendEventResponse. */
-        class SendEventResponse implements ISendEventResponse {
+        class SendEventResponse {
 
             /**
              * Constructs a new SendEventResponse.
@@ -12156,7 +12204,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns SendEventResponse instance
              */
-            public static create(properties?: mokv.v1.ISendEventResponse): mokv.v1.SendEventResponse;
+            static create(properties?: mokv.v1.ISendEventResponse): mokv.v1.SendEventResponse;
 
             /**
              * Encodes the specified SendEventResponse message. Does not implicitly {@link mokv.v1.SendEventResponse.verify|verify} messages.
@@ -12164,7 +12212,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISendEventResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISendEventResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SendEventResponse message from the specified reader or buffer.
@@ -12174,7 +12222,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SendEventResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SendEventResponse;
         }
 
         /** Properties of a QueryRequest. */
@@ -12188,7 +12236,7 @@ export namespace mokv {
         }
 
         /** Represents a QueryRequest. */
-        class QueryRequest implements IQueryRequest {
+        class QueryRequest {
 
             /**
              * Constructs a new QueryRequest.
@@ -12197,17 +12245,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IQueryRequest);
 
             /** QueryRequest name. */
-            public name: string;
+            name: string;
 
             /** QueryRequest payload. */
-            public payload: Uint8Array;
+            payload: Uint8Array;
 
             /**
              * Creates a new QueryRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns QueryRequest instance
              */
-            public static create(properties?: mokv.v1.IQueryRequest): mokv.v1.QueryRequest;
+            static create(properties?: mokv.v1.IQueryRequest): mokv.v1.QueryRequest;
 
             /**
              * Encodes the specified QueryRequest message. Does not implicitly {@link mokv.v1.QueryRequest.verify|verify} messages.
@@ -12215,7 +12263,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IQueryRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a QueryRequest message from the specified reader or buffer.
@@ -12225,7 +12273,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.QueryRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.QueryRequest;
         }
 
         /** Properties of a QueryAnswer. */
@@ -12242,7 +12290,7 @@ export namespace mokv {
         }
 
         /** Represents a QueryAnswer. */
-        class QueryAnswer implements IQueryAnswer {
+        class QueryAnswer {
 
             /**
              * Constructs a new QueryAnswer.
@@ -12251,20 +12299,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IQueryAnswer);
 
             /** QueryAnswer name. */
-            public name: string;
+            name: string;
 
             /** QueryAnswer type. */
-            public type: string;
+            type: string;
 
             /** QueryAnswer payload. */
-            public payload: Uint8Array;
+            payload: Uint8Array;
 
             /**
              * Creates a new QueryAnswer instance using the specified properties.
              * @param [properties] Properties to set
              * @returns QueryAnswer instance
              */
-            public static create(properties?: mokv.v1.IQueryAnswer): mokv.v1.QueryAnswer;
+            static create(properties?: mokv.v1.IQueryAnswer): mokv.v1.QueryAnswer;
 
             /**
              * Encodes the specified QueryAnswer message. Does not implicitly {@link mokv.v1.QueryAnswer.verify|verify} messages.
@@ -12272,7 +12320,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IQueryAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IQueryAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a QueryAnswer message from the specified reader or buffer.
@@ -12282,7 +12330,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.QueryAnswer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.QueryAnswer;
         }
 
         /** Properties of an Invitation. */
@@ -12311,7 +12359,7 @@ export namespace mokv {
         }
 
         /** Represents an Invitation. */
-        class Invitation implements IInvitation {
+        class Invitation {
 
             /**
              * Constructs a new Invitation.
@@ -12320,32 +12368,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IInvitation);
 
             /** Invitation id. */
-            public id: string;
+            id: string;
 
             /** Invitation creator. */
-            public creator: string;
+            creator: string;
 
             /** Invitation createdMs. */
-            public createdMs: number;
+            createdMs: number;
 
             /** Invitation expiresMs. */
-            public expiresMs: number;
+            expiresMs: number;
 
             /** Invitation replaces. */
-            public replaces: string;
+            replaces: string;
 
             /** Invitation usedBy. */
-            public usedBy: string;
+            usedBy: string;
 
             /** Invitation usedMs. */
-            public usedMs: number;
+            usedMs: number;
 
             /**
              * Creates a new Invitation instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Invitation instance
              */
-            public static create(properties?: mokv.v1.IInvitation): mokv.v1.Invitation;
+            static create(properties?: mokv.v1.IInvitation): mokv.v1.Invitation;
 
             /**
              * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.Invitation.verify|verify} messages.
@@ -12353,7 +12401,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Invitation message from the specified reader or buffer.
@@ -12363,7 +12411,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Invitation;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Invitation;
         }
 
         /** Properties of a CreateInvitationRequest. */
@@ -12380,7 +12428,7 @@ export namespace mokv {
         }
 
         /** Represents a CreateInvitationRequest. */
-        class CreateInvitationRequest implements ICreateInvitationRequest {
+        class CreateInvitationRequest {
 
             /**
              * Constructs a new CreateInvitationRequest.
@@ -12389,20 +12437,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICreateInvitationRequest);
 
             /** CreateInvitationRequest ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** CreateInvitationRequest addrs. */
-            public addrs: string[];
+            addrs: string[];
 
             /** CreateInvitationRequest replaces. */
-            public replaces: string;
+            replaces: string;
 
             /**
              * Creates a new CreateInvitationRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CreateInvitationRequest instance
              */
-            public static create(properties?: mokv.v1.ICreateInvitationRequest): mokv.v1.CreateInvitationRequest;
+            static create(properties?: mokv.v1.ICreateInvitationRequest): mokv.v1.CreateInvitationRequest;
 
             /**
              * Encodes the specified CreateInvitationRequest message. Does not implicitly {@link mokv.v1.CreateInvitationRequest.verify|verify} messages.
@@ -12410,7 +12458,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICreateInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICreateInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CreateInvitationRequest message from the specified reader or buffer.
@@ -12420,7 +12468,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateInvitationRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CreateInvitationRequest;
         }
 
         /** Properties of an InvitationResponse. */
@@ -12446,7 +12494,7 @@ export namespace mokv {
         }
 
         /** Represents an InvitationResponse. */
-        class InvitationResponse implements IInvitationResponse {
+        class InvitationResponse {
 
             /**
              * Constructs a new InvitationResponse.
@@ -12455,29 +12503,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IInvitationResponse);
 
             /** InvitationResponse invitation. */
-            public invitation?: (mokv.v1.IInvitation|null);
+            invitation?: (mokv.v1.IInvitation|null);
 
             /** InvitationResponse warnings. */
-            public warnings: string[];
+            warnings: string[];
 
             /** InvitationResponse token. */
-            public token: string;
+            token: string;
 
             /** InvitationResponse addrs. */
-            public addrs: string[];
+            addrs: string[];
 
             /** InvitationResponse certDir. */
-            public certDir: string;
+            certDir: string;
 
             /** InvitationResponse members. */
-            public members: string[];
+            members: string[];
 
             /**
              * Creates a new InvitationResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns InvitationResponse instance
              */
-            public static create(properties?: mokv.v1.IInvitationResponse): mokv.v1.InvitationResponse;
+            static create(properties?: mokv.v1.IInvitationResponse): mokv.v1.InvitationResponse;
 
             /**
              * Encodes the specified InvitationResponse message. Does not implicitly {@link mokv.v1.InvitationResponse.verify|verify} messages.
@@ -12485,7 +12533,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an InvitationResponse message from the specified reader or buffer.
@@ -12495,7 +12543,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationResponse;
         }
 
         /** Properties of a ListInvitationsRequest. */
@@ -12503,7 +12551,7 @@ export namespace mokv {
         }
 
         /** Represents a ListInvitationsRequest. */
-        class ListInvitationsRequest implements IListInvitationsRequest {
+        class ListInvitationsRequest {
 
             /**
              * Constructs a new ListInvitationsRequest.
@@ -12516,7 +12564,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns ListInvitationsRequest instance
              */
-            public static create(properties?: mokv.v1.IListInvitationsRequest): mokv.v1.ListInvitationsRequest;
+            static create(properties?: mokv.v1.IListInvitationsRequest): mokv.v1.ListInvitationsRequest;
 
             /**
              * Encodes the specified ListInvitationsRequest message. Does not implicitly {@link mokv.v1.ListInvitationsRequest.verify|verify} messages.
@@ -12524,7 +12572,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListInvitationsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListInvitationsRequest message from the specified reader or buffer.
@@ -12534,7 +12582,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsRequest;
         }
 
         /** Properties of a ListInvitationsResponse. */
@@ -12545,7 +12593,7 @@ export namespace mokv {
         }
 
         /** Represents a ListInvitationsResponse. */
-        class ListInvitationsResponse implements IListInvitationsResponse {
+        class ListInvitationsResponse {
 
             /**
              * Constructs a new ListInvitationsResponse.
@@ -12554,14 +12602,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IListInvitationsResponse);
 
             /** ListInvitationsResponse invitations. */
-            public invitations: mokv.v1.IInvitation[];
+            invitations: mokv.v1.IInvitation[];
 
             /**
              * Creates a new ListInvitationsResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ListInvitationsResponse instance
              */
-            public static create(properties?: mokv.v1.IListInvitationsResponse): mokv.v1.ListInvitationsResponse;
+            static create(properties?: mokv.v1.IListInvitationsResponse): mokv.v1.ListInvitationsResponse;
 
             /**
              * Encodes the specified ListInvitationsResponse message. Does not implicitly {@link mokv.v1.ListInvitationsResponse.verify|verify} messages.
@@ -12569,7 +12617,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IListInvitationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IListInvitationsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ListInvitationsResponse message from the specified reader or buffer.
@@ -12579,7 +12627,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListInvitationsResponse;
         }
 
         /** Properties of a RevokeInvitationRequest. */
@@ -12590,7 +12638,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeInvitationRequest. */
-        class RevokeInvitationRequest implements IRevokeInvitationRequest {
+        class RevokeInvitationRequest {
 
             /**
              * Constructs a new RevokeInvitationRequest.
@@ -12599,14 +12647,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeInvitationRequest);
 
             /** RevokeInvitationRequest id. */
-            public id: string;
+            id: string;
 
             /**
              * Creates a new RevokeInvitationRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeInvitationRequest instance
              */
-            public static create(properties?: mokv.v1.IRevokeInvitationRequest): mokv.v1.RevokeInvitationRequest;
+            static create(properties?: mokv.v1.IRevokeInvitationRequest): mokv.v1.RevokeInvitationRequest;
 
             /**
              * Encodes the specified RevokeInvitationRequest message. Does not implicitly {@link mokv.v1.RevokeInvitationRequest.verify|verify} messages.
@@ -12614,7 +12662,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeInvitationRequest message from the specified reader or buffer.
@@ -12624,7 +12672,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeInvitationRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeInvitationRequest;
         }
 
         /** Properties of a RedeemInvitationRequest. */
@@ -12653,7 +12701,7 @@ export namespace mokv {
         }
 
         /** Represents a RedeemInvitationRequest. */
-        class RedeemInvitationRequest implements IRedeemInvitationRequest {
+        class RedeemInvitationRequest {
 
             /**
              * Constructs a new RedeemInvitationRequest.
@@ -12662,32 +12710,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRedeemInvitationRequest);
 
             /** RedeemInvitationRequest name. */
-            public name: string;
+            name: string;
 
             /** RedeemInvitationRequest rpcAddr. */
-            public rpcAddr: string;
+            rpcAddr: string;
 
             /** RedeemInvitationRequest gossipAddr. */
-            public gossipAddr: string;
+            gossipAddr: string;
 
             /** RedeemInvitationRequest nonVoter. */
-            public nonVoter: boolean;
+            nonVoter: boolean;
 
             /** RedeemInvitationRequest clusterVersion. */
-            public clusterVersion: number;
+            clusterVersion: number;
 
             /** RedeemInvitationRequest timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** RedeemInvitationRequest attempt. */
-            public attempt: string;
+            attempt: string;
 
             /**
              * Creates a new RedeemInvitationRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RedeemInvitationRequest instance
              */
-            public static create(properties?: mokv.v1.IRedeemInvitationRequest): mokv.v1.RedeemInvitationRequest;
+            static create(properties?: mokv.v1.IRedeemInvitationRequest): mokv.v1.RedeemInvitationRequest;
 
             /**
              * Encodes the specified RedeemInvitationRequest message. Does not implicitly {@link mokv.v1.RedeemInvitationRequest.verify|verify} messages.
@@ -12695,7 +12743,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRedeemInvitationRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RedeemInvitationRequest message from the specified reader or buffer.
@@ -12705,7 +12753,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationRequest;
         }
 
         /** Properties of a RedeemInvitationResponse. */
@@ -12752,7 +12800,7 @@ export namespace mokv {
         }
 
         /** Represents a RedeemInvitationResponse. */
-        class RedeemInvitationResponse implements IRedeemInvitationResponse {
+        class RedeemInvitationResponse {
 
             /**
              * Constructs a new RedeemInvitationResponse.
@@ -12761,50 +12809,50 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRedeemInvitationResponse);
 
             /** RedeemInvitationResponse ca. */
-            public ca: Uint8Array;
+            ca: Uint8Array;
 
             /** RedeemInvitationResponse caKey. */
-            public caKey: Uint8Array;
+            caKey: Uint8Array;
 
             /** RedeemInvitationResponse policy. */
-            public policy: Uint8Array;
+            policy: Uint8Array;
 
             /** RedeemInvitationResponse model. */
-            public model: Uint8Array;
+            model: Uint8Array;
 
             /** RedeemInvitationResponse gossipKeys. */
-            public gossipKeys: Uint8Array;
+            gossipKeys: Uint8Array;
 
             /** RedeemInvitationResponse crl. */
-            public crl: Uint8Array;
+            crl: Uint8Array;
 
             /** RedeemInvitationResponse seeds. */
-            public seeds: string[];
+            seeds: string[];
 
             /** RedeemInvitationResponse settings. */
-            public settings: { [k: string]: string };
+            settings: { [k: string]: string };
 
             /** RedeemInvitationResponse isMember. */
-            public isMember: boolean;
+            isMember: boolean;
 
             /** RedeemInvitationResponse auditReads. */
-            public auditReads: string[];
+            auditReads: string[];
 
             /** RedeemInvitationResponse auditWrites. */
-            public auditWrites: string[];
+            auditWrites: string[];
 
             /** RedeemInvitationResponse rotationFiles. */
-            public rotationFiles: { [k: string]: Uint8Array };
+            rotationFiles: { [k: string]: Uint8Array };
 
             /** RedeemInvitationResponse installed. */
-            public installed: Uint8Array;
+            installed: Uint8Array;
 
             /**
              * Creates a new RedeemInvitationResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RedeemInvitationResponse instance
              */
-            public static create(properties?: mokv.v1.IRedeemInvitationResponse): mokv.v1.RedeemInvitationResponse;
+            static create(properties?: mokv.v1.IRedeemInvitationResponse): mokv.v1.RedeemInvitationResponse;
 
             /**
              * Encodes the specified RedeemInvitationResponse message. Does not implicitly {@link mokv.v1.RedeemInvitationResponse.verify|verify} messages.
@@ -12812,7 +12860,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRedeemInvitationResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RedeemInvitationResponse message from the specified reader or buffer.
@@ -12822,7 +12870,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RedeemInvitationResponse;
         }
 
         /** Properties of an InvitationToken. */
@@ -12848,7 +12896,7 @@ export namespace mokv {
         }
 
         /** Represents an InvitationToken. */
-        class InvitationToken implements IInvitationToken {
+        class InvitationToken {
 
             /**
              * Constructs a new InvitationToken.
@@ -12857,29 +12905,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IInvitationToken);
 
             /** InvitationToken ca. */
-            public ca: Uint8Array;
+            ca: Uint8Array;
 
             /** InvitationToken certificate. */
-            public certificate: Uint8Array;
+            certificate: Uint8Array;
 
             /** InvitationToken key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** InvitationToken clusterId. */
-            public clusterId: string;
+            clusterId: string;
 
             /** InvitationToken addrs. */
-            public addrs: string[];
+            addrs: string[];
 
             /** InvitationToken replaces. */
-            public replaces: string;
+            replaces: string;
 
             /**
              * Creates a new InvitationToken instance using the specified properties.
              * @param [properties] Properties to set
              * @returns InvitationToken instance
              */
-            public static create(properties?: mokv.v1.IInvitationToken): mokv.v1.InvitationToken;
+            static create(properties?: mokv.v1.IInvitationToken): mokv.v1.InvitationToken;
 
             /**
              * Encodes the specified InvitationToken message. Does not implicitly {@link mokv.v1.InvitationToken.verify|verify} messages.
@@ -12887,7 +12935,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IInvitationToken, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IInvitationToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an InvitationToken message from the specified reader or buffer.
@@ -12897,7 +12945,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationToken;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.InvitationToken;
         }
 
         /** Properties of a Round. */
@@ -12917,7 +12965,7 @@ export namespace mokv {
         }
 
         /** Represents a Round. */
-        class Round implements IRound {
+        class Round {
 
             /**
              * Constructs a new Round.
@@ -12926,23 +12974,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRound);
 
             /** Round timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** Round commands. */
-            public commands: mokv.v1.ICommand[];
+            commands: mokv.v1.ICommand[];
 
             /** Round elapsedMs. */
-            public elapsedMs: number;
+            elapsedMs: number;
 
             /** Round aheadMs. */
-            public aheadMs: number;
+            aheadMs: number;
 
             /**
              * Creates a new Round instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Round instance
              */
-            public static create(properties?: mokv.v1.IRound): mokv.v1.Round;
+            static create(properties?: mokv.v1.IRound): mokv.v1.Round;
 
             /**
              * Encodes the specified Round message. Does not implicitly {@link mokv.v1.Round.verify|verify} messages.
@@ -12950,7 +12998,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRound, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRound, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Round message from the specified reader or buffer.
@@ -12960,7 +13008,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Round;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Round;
         }
 
         /** Properties of a Command. */
@@ -13028,10 +13076,13 @@ export namespace mokv {
 
             /** Command changeset */
             changeset?: (Uint8Array|null);
+
+            /** Command kind */
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
         }
 
         /** Represents a Command. */
-        class Command implements ICommand {
+        class Command {
 
             /**
              * Constructs a new Command.
@@ -13040,77 +13091,77 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICommand);
 
             /** Command set. */
-            public set?: (mokv.v1.ISetCommand|null);
+            set?: (mokv.v1.ISetCommand|null);
 
             /** Command delete. */
-            public delete?: (mokv.v1.IDeleteCommand|null);
+            delete?: (mokv.v1.IDeleteCommand|null);
 
             /** Command deleteRange. */
-            public deleteRange?: (mokv.v1.IDeleteRangeCommand|null);
+            deleteRange?: (mokv.v1.IDeleteRangeCommand|null);
 
             /** Command touch. */
-            public touch?: (mokv.v1.ITouchCommand|null);
+            touch?: (mokv.v1.ITouchCommand|null);
 
             /** Command txn. */
-            public txn?: (mokv.v1.ITxnCommand|null);
+            txn?: (mokv.v1.ITxnCommand|null);
 
             /** Command grantLease. */
-            public grantLease?: (mokv.v1.IGrantLeaseCommand|null);
+            grantLease?: (mokv.v1.IGrantLeaseCommand|null);
 
             /** Command keepLease. */
-            public keepLease?: (mokv.v1.IKeepLeaseCommand|null);
+            keepLease?: (mokv.v1.IKeepLeaseCommand|null);
 
             /** Command revokeLease. */
-            public revokeLease?: (mokv.v1.IRevokeLeaseCommand|null);
+            revokeLease?: (mokv.v1.IRevokeLeaseCommand|null);
 
             /** Command expire. */
-            public expire?: (mokv.v1.IExpireCommand|null);
+            expire?: (mokv.v1.IExpireCommand|null);
 
             /** Command stageRestore. */
-            public stageRestore?: (mokv.v1.IStageRestoreCommand|null);
+            stageRestore?: (mokv.v1.IStageRestoreCommand|null);
 
             /** Command finishRestore. */
-            public finishRestore?: (mokv.v1.IFinishRestoreCommand|null);
+            finishRestore?: (mokv.v1.IFinishRestoreCommand|null);
 
             /** Command compact. */
-            public compact?: (number|null);
+            compact?: (number|null);
 
             /** Command firstRevision. */
-            public firstRevision?: (boolean|null);
+            firstRevision?: (boolean|null);
 
             /** Command setLimits. */
-            public setLimits?: (mokv.v1.IStateLimits|null);
+            setLimits?: (mokv.v1.IStateLimits|null);
 
             /** Command setRetention. */
-            public setRetention?: (mokv.v1.IKeptRule|null);
+            setRetention?: (mokv.v1.IKeptRule|null);
 
             /** Command purge. */
-            public purge?: (mokv.v1.ITxnRange|null);
+            purge?: (mokv.v1.ITxnRange|null);
 
             /** Command setSubject. */
-            public setSubject?: (mokv.v1.ISetSubjectCommand|null);
+            setSubject?: (mokv.v1.ISetSubjectCommand|null);
 
             /** Command request. */
-            public request?: (mokv.v1.IRequestKey|null);
+            request?: (mokv.v1.IRequestKey|null);
 
             /** Command user. */
-            public user: Uint8Array;
+            user: Uint8Array;
 
             /** Command note. */
-            public note: Uint8Array;
+            note: Uint8Array;
 
             /** Command changeset. */
-            public changeset: Uint8Array;
+            changeset: Uint8Array;
 
             /** Command kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
 
             /**
              * Creates a new Command instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Command instance
              */
-            public static create(properties?: mokv.v1.ICommand): mokv.v1.Command;
+            static create(properties?: mokv.v1.ICommand): mokv.v1.Command;
 
             /**
              * Encodes the specified Command message. Does not implicitly {@link mokv.v1.Command.verify|verify} messages.
@@ -13118,7 +13169,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Command message from the specified reader or buffer.
@@ -13128,7 +13179,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Command;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Command;
         }
 
         /** Properties of a StateLimits. */
@@ -13145,7 +13196,7 @@ export namespace mokv {
         }
 
         /** Represents a StateLimits. */
-        class StateLimits implements IStateLimits {
+        class StateLimits {
 
             /**
              * Constructs a new StateLimits.
@@ -13154,20 +13205,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStateLimits);
 
             /** StateLimits historyBytes. */
-            public historyBytes: number;
+            historyBytes: number;
 
             /** StateLimits sessionsBytes. */
-            public sessionsBytes: number;
+            sessionsBytes: number;
 
             /** StateLimits ceiling. */
-            public ceiling?: (mokv.v1.IStoreCeiling|null);
+            ceiling?: (mokv.v1.IStoreCeiling|null);
 
             /**
              * Creates a new StateLimits instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StateLimits instance
              */
-            public static create(properties?: mokv.v1.IStateLimits): mokv.v1.StateLimits;
+            static create(properties?: mokv.v1.IStateLimits): mokv.v1.StateLimits;
 
             /**
              * Encodes the specified StateLimits message. Does not implicitly {@link mokv.v1.StateLimits.verify|verify} messages.
@@ -13175,7 +13226,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStateLimits, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStateLimits, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StateLimits message from the specified reader or buffer.
@@ -13185,7 +13236,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StateLimits;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StateLimits;
         }
 
         /** Properties of a StoreCeiling. */
@@ -13202,7 +13253,7 @@ export namespace mokv {
         }
 
         /** Represents a StoreCeiling. */
-        class StoreCeiling implements IStoreCeiling {
+        class StoreCeiling {
 
             /**
              * Constructs a new StoreCeiling.
@@ -13211,20 +13262,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStoreCeiling);
 
             /** StoreCeiling bytes. */
-            public bytes: number;
+            bytes: number;
 
             /** StoreCeiling heapBytes. */
-            public heapBytes: number;
+            heapBytes: number;
 
             /** StoreCeiling storeBytes. */
-            public storeBytes: number;
+            storeBytes: number;
 
             /**
              * Creates a new StoreCeiling instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StoreCeiling instance
              */
-            public static create(properties?: mokv.v1.IStoreCeiling): mokv.v1.StoreCeiling;
+            static create(properties?: mokv.v1.IStoreCeiling): mokv.v1.StoreCeiling;
 
             /**
              * Encodes the specified StoreCeiling message. Does not implicitly {@link mokv.v1.StoreCeiling.verify|verify} messages.
@@ -13232,7 +13283,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoreCeiling, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStoreCeiling, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoreCeiling message from the specified reader or buffer.
@@ -13242,7 +13293,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoreCeiling;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoreCeiling;
         }
 
         /** Properties of a RequestKey. */
@@ -13262,7 +13313,7 @@ export namespace mokv {
         }
 
         /** Represents a RequestKey. */
-        class RequestKey implements IRequestKey {
+        class RequestKey {
 
             /**
              * Constructs a new RequestKey.
@@ -13271,23 +13322,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRequestKey);
 
             /** RequestKey client. */
-            public client: Uint8Array;
+            client: Uint8Array;
 
             /** RequestKey sequence. */
-            public sequence: number;
+            sequence: number;
 
             /** RequestKey firstOpen. */
-            public firstOpen: number;
+            firstOpen: number;
 
             /** RequestKey commandHash. */
-            public commandHash: number;
+            commandHash: number;
 
             /**
              * Creates a new RequestKey instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RequestKey instance
              */
-            public static create(properties?: mokv.v1.IRequestKey): mokv.v1.RequestKey;
+            static create(properties?: mokv.v1.IRequestKey): mokv.v1.RequestKey;
 
             /**
              * Encodes the specified RequestKey message. Does not implicitly {@link mokv.v1.RequestKey.verify|verify} messages.
@@ -13295,7 +13346,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRequestKey, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRequestKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RequestKey message from the specified reader or buffer.
@@ -13305,7 +13356,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RequestKey;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RequestKey;
         }
 
         /** Properties of a WriteCondition. */
@@ -13325,10 +13376,13 @@ export namespace mokv {
 
             /** WriteCondition empty */
             empty?: (boolean|null);
+
+            /** WriteCondition kind */
+            kind?: ("absent"|"revision"|"value"|"exists"|"empty");
         }
 
         /** Represents a WriteCondition. */
-        class WriteCondition implements IWriteCondition {
+        class WriteCondition {
 
             /**
              * Constructs a new WriteCondition.
@@ -13337,29 +13391,29 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IWriteCondition);
 
             /** WriteCondition absent. */
-            public absent?: (boolean|null);
+            absent?: (boolean|null);
 
             /** WriteCondition revision. */
-            public revision?: (number|null);
+            revision?: (number|null);
 
             /** WriteCondition value. */
-            public value?: (Uint8Array|null);
+            value?: (Uint8Array|null);
 
             /** WriteCondition exists. */
-            public exists?: (boolean|null);
+            exists?: (boolean|null);
 
             /** WriteCondition empty. */
-            public empty?: (boolean|null);
+            empty?: (boolean|null);
 
             /** WriteCondition kind. */
-            public kind?: ("absent"|"revision"|"value"|"exists"|"empty");
+            kind?: ("absent"|"revision"|"value"|"exists"|"empty");
 
             /**
              * Creates a new WriteCondition instance using the specified properties.
              * @param [properties] Properties to set
              * @returns WriteCondition instance
              */
-            public static create(properties?: mokv.v1.IWriteCondition): mokv.v1.WriteCondition;
+            static create(properties?: mokv.v1.IWriteCondition): mokv.v1.WriteCondition;
 
             /**
              * Encodes the specified WriteCondition message. Does not implicitly {@link mokv.v1.WriteCondition.verify|verify} messages.
@@ -13367,7 +13421,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IWriteCondition, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IWriteCondition, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a WriteCondition message from the specified reader or buffer.
@@ -13377,7 +13431,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WriteCondition;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.WriteCondition;
         }
 
         /** Properties of a SetCommand. */
@@ -13418,7 +13472,7 @@ export namespace mokv {
         }
 
         /** Represents a SetCommand. */
-        class SetCommand implements ISetCommand {
+        class SetCommand {
 
             /**
              * Constructs a new SetCommand.
@@ -13427,44 +13481,44 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetCommand);
 
             /** SetCommand key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** SetCommand value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** SetCommand condition. */
-            public condition?: (mokv.v1.IWriteCondition|null);
+            condition?: (mokv.v1.IWriteCondition|null);
 
             /** SetCommand ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** SetCommand keepTtl. */
-            public keepTtl: boolean;
+            keepTtl: boolean;
 
             /** SetCommand leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** SetCommand returnPrevious. */
-            public returnPrevious: boolean;
+            returnPrevious: boolean;
 
             /** SetCommand leaseAlias. */
-            public leaseAlias: string;
+            leaseAlias: string;
 
             /** SetCommand keepValue. */
-            public keepValue: boolean;
+            keepValue: boolean;
 
             /** SetCommand mustExist. */
-            public mustExist: boolean;
+            mustExist: boolean;
 
             /** SetCommand increment. */
-            public increment: string;
+            increment: string;
 
             /**
              * Creates a new SetCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetCommand instance
              */
-            public static create(properties?: mokv.v1.ISetCommand): mokv.v1.SetCommand;
+            static create(properties?: mokv.v1.ISetCommand): mokv.v1.SetCommand;
 
             /**
              * Encodes the specified SetCommand message. Does not implicitly {@link mokv.v1.SetCommand.verify|verify} messages.
@@ -13472,7 +13526,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetCommand message from the specified reader or buffer.
@@ -13482,7 +13536,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetCommand;
         }
 
         /** Properties of a DeleteCommand. */
@@ -13499,7 +13553,7 @@ export namespace mokv {
         }
 
         /** Represents a DeleteCommand. */
-        class DeleteCommand implements IDeleteCommand {
+        class DeleteCommand {
 
             /**
              * Constructs a new DeleteCommand.
@@ -13508,20 +13562,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDeleteCommand);
 
             /** DeleteCommand key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** DeleteCommand condition. */
-            public condition?: (mokv.v1.IWriteCondition|null);
+            condition?: (mokv.v1.IWriteCondition|null);
 
             /** DeleteCommand returnPrevious. */
-            public returnPrevious: boolean;
+            returnPrevious: boolean;
 
             /**
              * Creates a new DeleteCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DeleteCommand instance
              */
-            public static create(properties?: mokv.v1.IDeleteCommand): mokv.v1.DeleteCommand;
+            static create(properties?: mokv.v1.IDeleteCommand): mokv.v1.DeleteCommand;
 
             /**
              * Encodes the specified DeleteCommand message. Does not implicitly {@link mokv.v1.DeleteCommand.verify|verify} messages.
@@ -13529,7 +13583,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDeleteCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteCommand message from the specified reader or buffer.
@@ -13539,7 +13593,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteCommand;
         }
 
         /** Properties of a DeleteRangeCommand. */
@@ -13556,7 +13610,7 @@ export namespace mokv {
         }
 
         /** Represents a DeleteRangeCommand. */
-        class DeleteRangeCommand implements IDeleteRangeCommand {
+        class DeleteRangeCommand {
 
             /**
              * Constructs a new DeleteRangeCommand.
@@ -13565,20 +13619,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IDeleteRangeCommand);
 
             /** DeleteRangeCommand start. */
-            public start: Uint8Array;
+            start: Uint8Array;
 
             /** DeleteRangeCommand end. */
-            public end?: (Uint8Array|null);
+            end?: (Uint8Array|null);
 
             /** DeleteRangeCommand returnPrevious. */
-            public returnPrevious: boolean;
+            returnPrevious: boolean;
 
             /**
              * Creates a new DeleteRangeCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns DeleteRangeCommand instance
              */
-            public static create(properties?: mokv.v1.IDeleteRangeCommand): mokv.v1.DeleteRangeCommand;
+            static create(properties?: mokv.v1.IDeleteRangeCommand): mokv.v1.DeleteRangeCommand;
 
             /**
              * Encodes the specified DeleteRangeCommand message. Does not implicitly {@link mokv.v1.DeleteRangeCommand.verify|verify} messages.
@@ -13586,7 +13640,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IDeleteRangeCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IDeleteRangeCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a DeleteRangeCommand message from the specified reader or buffer.
@@ -13596,7 +13650,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.DeleteRangeCommand;
         }
 
         /** Properties of a TouchCommand. */
@@ -13613,7 +13667,7 @@ export namespace mokv {
         }
 
         /** Represents a TouchCommand. */
-        class TouchCommand implements ITouchCommand {
+        class TouchCommand {
 
             /**
              * Constructs a new TouchCommand.
@@ -13622,20 +13676,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITouchCommand);
 
             /** TouchCommand key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** TouchCommand condition. */
-            public condition?: (mokv.v1.IWriteCondition|null);
+            condition?: (mokv.v1.IWriteCondition|null);
 
             /** TouchCommand ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /**
              * Creates a new TouchCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TouchCommand instance
              */
-            public static create(properties?: mokv.v1.ITouchCommand): mokv.v1.TouchCommand;
+            static create(properties?: mokv.v1.ITouchCommand): mokv.v1.TouchCommand;
 
             /**
              * Encodes the specified TouchCommand message. Does not implicitly {@link mokv.v1.TouchCommand.verify|verify} messages.
@@ -13643,7 +13697,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITouchCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITouchCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TouchCommand message from the specified reader or buffer.
@@ -13653,7 +13707,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchCommand;
         }
 
         /** Properties of a TxnCommand. */
@@ -13670,7 +13724,7 @@ export namespace mokv {
         }
 
         /** Represents a TxnCommand. */
-        class TxnCommand implements ITxnCommand {
+        class TxnCommand {
 
             /**
              * Constructs a new TxnCommand.
@@ -13679,20 +13733,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnCommand);
 
             /** TxnCommand compares. */
-            public compares: mokv.v1.ITxnCompare[];
+            compares: mokv.v1.ITxnCompare[];
 
             /** TxnCommand success. */
-            public success: mokv.v1.ITxnOperation[];
+            success: mokv.v1.ITxnOperation[];
 
             /** TxnCommand failure. */
-            public failure: mokv.v1.ITxnOperation[];
+            failure: mokv.v1.ITxnOperation[];
 
             /**
              * Creates a new TxnCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnCommand instance
              */
-            public static create(properties?: mokv.v1.ITxnCommand): mokv.v1.TxnCommand;
+            static create(properties?: mokv.v1.ITxnCommand): mokv.v1.TxnCommand;
 
             /**
              * Encodes the specified TxnCommand message. Does not implicitly {@link mokv.v1.TxnCommand.verify|verify} messages.
@@ -13700,7 +13754,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnCommand message from the specified reader or buffer.
@@ -13710,7 +13764,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnCommand;
         }
 
         /** Properties of a TxnCompare. */
@@ -13739,10 +13793,13 @@ export namespace mokv {
 
             /** TxnCompare end */
             end?: (Uint8Array|null);
+
+            /** TxnCompare target */
+            target?: ("modRevision"|"createRevision"|"version"|"value"|"lease");
         }
 
         /** Represents a TxnCompare. */
-        class TxnCompare implements ITxnCompare {
+        class TxnCompare {
 
             /**
              * Constructs a new TxnCompare.
@@ -13751,38 +13808,38 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnCompare);
 
             /** TxnCompare key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** TxnCompare relation. */
-            public relation: number;
+            relation: number;
 
             /** TxnCompare modRevision. */
-            public modRevision?: (number|null);
+            modRevision?: (number|null);
 
             /** TxnCompare createRevision. */
-            public createRevision?: (number|null);
+            createRevision?: (number|null);
 
             /** TxnCompare version. */
-            public version?: (number|null);
+            version?: (number|null);
 
             /** TxnCompare value. */
-            public value?: (Uint8Array|null);
+            value?: (Uint8Array|null);
 
             /** TxnCompare lease. */
-            public lease?: (string|null);
+            lease?: (string|null);
 
             /** TxnCompare end. */
-            public end?: (Uint8Array|null);
+            end?: (Uint8Array|null);
 
             /** TxnCompare target. */
-            public target?: ("modRevision"|"createRevision"|"version"|"value"|"lease");
+            target?: ("modRevision"|"createRevision"|"version"|"value"|"lease");
 
             /**
              * Creates a new TxnCompare instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnCompare instance
              */
-            public static create(properties?: mokv.v1.ITxnCompare): mokv.v1.TxnCompare;
+            static create(properties?: mokv.v1.ITxnCompare): mokv.v1.TxnCompare;
 
             /**
              * Encodes the specified TxnCompare message. Does not implicitly {@link mokv.v1.TxnCompare.verify|verify} messages.
@@ -13790,7 +13847,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnCompare, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnCompare, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnCompare message from the specified reader or buffer.
@@ -13800,7 +13857,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnCompare;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnCompare;
         }
 
         /** Properties of a TxnOperation. */
@@ -13826,10 +13883,13 @@ export namespace mokv {
 
             /** TxnOperation txn */
             txn?: (mokv.v1.ITxnCommand|null);
+
+            /** TxnOperation kind */
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"range"|"txn");
         }
 
         /** Represents a TxnOperation. */
-        class TxnOperation implements ITxnOperation {
+        class TxnOperation {
 
             /**
              * Constructs a new TxnOperation.
@@ -13838,35 +13898,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnOperation);
 
             /** TxnOperation get. */
-            public get?: (Uint8Array|null);
+            get?: (Uint8Array|null);
 
             /** TxnOperation set. */
-            public set?: (mokv.v1.ISetCommand|null);
+            set?: (mokv.v1.ISetCommand|null);
 
             /** TxnOperation delete. */
-            public delete?: (mokv.v1.IDeleteCommand|null);
+            delete?: (mokv.v1.IDeleteCommand|null);
 
             /** TxnOperation deleteRange. */
-            public deleteRange?: (mokv.v1.IDeleteRangeCommand|null);
+            deleteRange?: (mokv.v1.IDeleteRangeCommand|null);
 
             /** TxnOperation touch. */
-            public touch?: (mokv.v1.ITouchCommand|null);
+            touch?: (mokv.v1.ITouchCommand|null);
 
             /** TxnOperation range. */
-            public range?: (mokv.v1.ITxnRange|null);
+            range?: (mokv.v1.ITxnRange|null);
 
             /** TxnOperation txn. */
-            public txn?: (mokv.v1.ITxnCommand|null);
+            txn?: (mokv.v1.ITxnCommand|null);
 
             /** TxnOperation kind. */
-            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"range"|"txn");
+            kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"range"|"txn");
 
             /**
              * Creates a new TxnOperation instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnOperation instance
              */
-            public static create(properties?: mokv.v1.ITxnOperation): mokv.v1.TxnOperation;
+            static create(properties?: mokv.v1.ITxnOperation): mokv.v1.TxnOperation;
 
             /**
              * Encodes the specified TxnOperation message. Does not implicitly {@link mokv.v1.TxnOperation.verify|verify} messages.
@@ -13874,7 +13934,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnOperation, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnOperation, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnOperation message from the specified reader or buffer.
@@ -13884,7 +13944,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnOperation;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnOperation;
         }
 
         /** Properties of a TxnRange. */
@@ -13901,7 +13961,7 @@ export namespace mokv {
         }
 
         /** Represents a TxnRange. */
-        class TxnRange implements ITxnRange {
+        class TxnRange {
 
             /**
              * Constructs a new TxnRange.
@@ -13910,20 +13970,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ITxnRange);
 
             /** TxnRange start. */
-            public start: Uint8Array;
+            start: Uint8Array;
 
             /** TxnRange end. */
-            public end?: (Uint8Array|null);
+            end?: (Uint8Array|null);
 
             /** TxnRange revision. */
-            public revision: number;
+            revision: number;
 
             /**
              * Creates a new TxnRange instance using the specified properties.
              * @param [properties] Properties to set
              * @returns TxnRange instance
              */
-            public static create(properties?: mokv.v1.ITxnRange): mokv.v1.TxnRange;
+            static create(properties?: mokv.v1.ITxnRange): mokv.v1.TxnRange;
 
             /**
              * Encodes the specified TxnRange message. Does not implicitly {@link mokv.v1.TxnRange.verify|verify} messages.
@@ -13931,7 +13991,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ITxnRange, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ITxnRange, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a TxnRange message from the specified reader or buffer.
@@ -13941,7 +14001,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnRange;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnRange;
         }
 
         /** Properties of a GrantLeaseCommand. */
@@ -13961,7 +14021,7 @@ export namespace mokv {
         }
 
         /** Represents a GrantLeaseCommand. */
-        class GrantLeaseCommand implements IGrantLeaseCommand {
+        class GrantLeaseCommand {
 
             /**
              * Constructs a new GrantLeaseCommand.
@@ -13970,23 +14030,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IGrantLeaseCommand);
 
             /** GrantLeaseCommand ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** GrantLeaseCommand owner. */
-            public owner: Uint8Array;
+            owner: Uint8Array;
 
             /** GrantLeaseCommand leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** GrantLeaseCommand leaseAlias. */
-            public leaseAlias: string;
+            leaseAlias: string;
 
             /**
              * Creates a new GrantLeaseCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns GrantLeaseCommand instance
              */
-            public static create(properties?: mokv.v1.IGrantLeaseCommand): mokv.v1.GrantLeaseCommand;
+            static create(properties?: mokv.v1.IGrantLeaseCommand): mokv.v1.GrantLeaseCommand;
 
             /**
              * Encodes the specified GrantLeaseCommand message. Does not implicitly {@link mokv.v1.GrantLeaseCommand.verify|verify} messages.
@@ -13994,7 +14054,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IGrantLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IGrantLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a GrantLeaseCommand message from the specified reader or buffer.
@@ -14004,7 +14064,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GrantLeaseCommand;
         }
 
         /** Properties of a KeepLeaseCommand. */
@@ -14015,7 +14075,7 @@ export namespace mokv {
         }
 
         /** Represents a KeepLeaseCommand. */
-        class KeepLeaseCommand implements IKeepLeaseCommand {
+        class KeepLeaseCommand {
 
             /**
              * Constructs a new KeepLeaseCommand.
@@ -14024,14 +14084,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeepLeaseCommand);
 
             /** KeepLeaseCommand leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /**
              * Creates a new KeepLeaseCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeepLeaseCommand instance
              */
-            public static create(properties?: mokv.v1.IKeepLeaseCommand): mokv.v1.KeepLeaseCommand;
+            static create(properties?: mokv.v1.IKeepLeaseCommand): mokv.v1.KeepLeaseCommand;
 
             /**
              * Encodes the specified KeepLeaseCommand message. Does not implicitly {@link mokv.v1.KeepLeaseCommand.verify|verify} messages.
@@ -14039,7 +14099,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeepLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeepLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeepLeaseCommand message from the specified reader or buffer.
@@ -14049,7 +14109,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeepLeaseCommand;
         }
 
         /** Properties of a RevokeLeaseCommand. */
@@ -14060,7 +14120,7 @@ export namespace mokv {
         }
 
         /** Represents a RevokeLeaseCommand. */
-        class RevokeLeaseCommand implements IRevokeLeaseCommand {
+        class RevokeLeaseCommand {
 
             /**
              * Constructs a new RevokeLeaseCommand.
@@ -14069,14 +14129,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRevokeLeaseCommand);
 
             /** RevokeLeaseCommand leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /**
              * Creates a new RevokeLeaseCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RevokeLeaseCommand instance
              */
-            public static create(properties?: mokv.v1.IRevokeLeaseCommand): mokv.v1.RevokeLeaseCommand;
+            static create(properties?: mokv.v1.IRevokeLeaseCommand): mokv.v1.RevokeLeaseCommand;
 
             /**
              * Encodes the specified RevokeLeaseCommand message. Does not implicitly {@link mokv.v1.RevokeLeaseCommand.verify|verify} messages.
@@ -14084,7 +14144,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRevokeLeaseCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RevokeLeaseCommand message from the specified reader or buffer.
@@ -14094,7 +14154,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevokeLeaseCommand;
         }
 
         /** Properties of an ExpireCommand. */
@@ -14105,7 +14165,7 @@ export namespace mokv {
         }
 
         /** Represents an ExpireCommand. */
-        class ExpireCommand implements IExpireCommand {
+        class ExpireCommand {
 
             /**
              * Constructs a new ExpireCommand.
@@ -14114,14 +14174,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IExpireCommand);
 
             /** ExpireCommand keysMax. */
-            public keysMax: number;
+            keysMax: number;
 
             /**
              * Creates a new ExpireCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ExpireCommand instance
              */
-            public static create(properties?: mokv.v1.IExpireCommand): mokv.v1.ExpireCommand;
+            static create(properties?: mokv.v1.IExpireCommand): mokv.v1.ExpireCommand;
 
             /**
              * Encodes the specified ExpireCommand message. Does not implicitly {@link mokv.v1.ExpireCommand.verify|verify} messages.
@@ -14129,7 +14189,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IExpireCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IExpireCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ExpireCommand message from the specified reader or buffer.
@@ -14139,7 +14199,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExpireCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ExpireCommand;
         }
 
         /** Properties of a StageRestoreCommand. */
@@ -14162,7 +14222,7 @@ export namespace mokv {
         }
 
         /** Represents a StageRestoreCommand. */
-        class StageRestoreCommand implements IStageRestoreCommand {
+        class StageRestoreCommand {
 
             /**
              * Constructs a new StageRestoreCommand.
@@ -14171,26 +14231,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStageRestoreCommand);
 
             /** StageRestoreCommand restoreId. */
-            public restoreId: Uint8Array;
+            restoreId: Uint8Array;
 
             /** StageRestoreCommand keys. */
-            public keys: mokv.v1.IStagedKey[];
+            keys: mokv.v1.IStagedKey[];
 
             /** StageRestoreCommand leases. */
-            public leases: mokv.v1.IStagedLease[];
+            leases: mokv.v1.IStagedLease[];
 
             /** StageRestoreCommand kept. */
-            public kept: Uint8Array[];
+            kept: Uint8Array[];
 
             /** StageRestoreCommand records. */
-            public records: Uint8Array;
+            records: Uint8Array;
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StageRestoreCommand instance
              */
-            public static create(properties?: mokv.v1.IStageRestoreCommand): mokv.v1.StageRestoreCommand;
+            static create(properties?: mokv.v1.IStageRestoreCommand): mokv.v1.StageRestoreCommand;
 
             /**
              * Encodes the specified StageRestoreCommand message. Does not implicitly {@link mokv.v1.StageRestoreCommand.verify|verify} messages.
@@ -14198,7 +14258,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStageRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStageRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StageRestoreCommand message from the specified reader or buffer.
@@ -14208,7 +14268,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StageRestoreCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StageRestoreCommand;
         }
 
         /** Properties of a StagedKey. */
@@ -14240,7 +14300,7 @@ export namespace mokv {
         }
 
         /** Represents a StagedKey. */
-        class StagedKey implements IStagedKey {
+        class StagedKey {
 
             /**
              * Constructs a new StagedKey.
@@ -14249,35 +14309,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStagedKey);
 
             /** StagedKey key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** StagedKey value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** StagedKey expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** StagedKey stamp. */
-            public stamp: Uint8Array;
+            stamp: Uint8Array;
 
             /** StagedKey createRevision. */
-            public createRevision: number;
+            createRevision: number;
 
             /** StagedKey version. */
-            public version: number;
+            version: number;
 
             /** StagedKey leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** StagedKey leaseAlias. */
-            public leaseAlias: string;
+            leaseAlias: string;
 
             /**
              * Creates a new StagedKey instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StagedKey instance
              */
-            public static create(properties?: mokv.v1.IStagedKey): mokv.v1.StagedKey;
+            static create(properties?: mokv.v1.IStagedKey): mokv.v1.StagedKey;
 
             /**
              * Encodes the specified StagedKey message. Does not implicitly {@link mokv.v1.StagedKey.verify|verify} messages.
@@ -14285,7 +14345,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedKey, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStagedKey, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StagedKey message from the specified reader or buffer.
@@ -14295,7 +14355,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedKey;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedKey;
         }
 
         /** Properties of a StagedLease. */
@@ -14315,7 +14375,7 @@ export namespace mokv {
         }
 
         /** Represents a StagedLease. */
-        class StagedLease implements IStagedLease {
+        class StagedLease {
 
             /**
              * Constructs a new StagedLease.
@@ -14324,23 +14384,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStagedLease);
 
             /** StagedLease id. */
-            public id: number;
+            id: number;
 
             /** StagedLease alias. */
-            public alias: string;
+            alias: string;
 
             /** StagedLease ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** StagedLease leftMs. */
-            public leftMs: number;
+            leftMs: number;
 
             /**
              * Creates a new StagedLease instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StagedLease instance
              */
-            public static create(properties?: mokv.v1.IStagedLease): mokv.v1.StagedLease;
+            static create(properties?: mokv.v1.IStagedLease): mokv.v1.StagedLease;
 
             /**
              * Encodes the specified StagedLease message. Does not implicitly {@link mokv.v1.StagedLease.verify|verify} messages.
@@ -14348,7 +14408,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStagedLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStagedLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StagedLease message from the specified reader or buffer.
@@ -14358,7 +14418,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedLease;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedLease;
         }
 
         /** Properties of a FinishRestoreCommand. */
@@ -14390,7 +14450,7 @@ export namespace mokv {
         }
 
         /** Represents a FinishRestoreCommand. */
-        class FinishRestoreCommand implements IFinishRestoreCommand {
+        class FinishRestoreCommand {
 
             /**
              * Constructs a new FinishRestoreCommand.
@@ -14399,35 +14459,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IFinishRestoreCommand);
 
             /** FinishRestoreCommand restoreId. */
-            public restoreId: Uint8Array;
+            restoreId: Uint8Array;
 
             /** FinishRestoreCommand keys. */
-            public keys: number;
+            keys: number;
 
             /** FinishRestoreCommand revision. */
-            public revision: number;
+            revision: number;
 
             /** FinishRestoreCommand leases. */
-            public leases: number;
+            leases: number;
 
             /** FinishRestoreCommand lastLeaseId. */
-            public lastLeaseId: number;
+            lastLeaseId: number;
 
             /** FinishRestoreCommand kept. */
-            public kept: number;
+            kept: number;
 
             /** FinishRestoreCommand subjects. */
-            public subjects?: (mokv.v1.IStoredSubjects|null);
+            subjects?: (mokv.v1.IStoredSubjects|null);
 
             /** FinishRestoreCommand trust. */
-            public trust?: (mokv.v1.IStoredTrust|null);
+            trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns FinishRestoreCommand instance
              */
-            public static create(properties?: mokv.v1.IFinishRestoreCommand): mokv.v1.FinishRestoreCommand;
+            static create(properties?: mokv.v1.IFinishRestoreCommand): mokv.v1.FinishRestoreCommand;
 
             /**
              * Encodes the specified FinishRestoreCommand message. Does not implicitly {@link mokv.v1.FinishRestoreCommand.verify|verify} messages.
@@ -14435,7 +14495,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFinishRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IFinishRestoreCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a FinishRestoreCommand message from the specified reader or buffer.
@@ -14445,7 +14505,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FinishRestoreCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FinishRestoreCommand;
         }
 
         /** Properties of a SetSubjectCommand. */
@@ -14468,7 +14528,7 @@ export namespace mokv {
         }
 
         /** Represents a SetSubjectCommand. */
-        class SetSubjectCommand implements ISetSubjectCommand {
+        class SetSubjectCommand {
 
             /**
              * Constructs a new SetSubjectCommand.
@@ -14477,26 +14537,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISetSubjectCommand);
 
             /** SetSubjectCommand version. */
-            public version: number;
+            version: number;
 
             /** SetSubjectCommand name. */
-            public name: string;
+            name: string;
 
             /** SetSubjectCommand subject. */
-            public subject?: (mokv.v1.IStoredSubject|null);
+            subject?: (mokv.v1.IStoredSubject|null);
 
             /** SetSubjectCommand loginKey. */
-            public loginKey: string;
+            loginKey: string;
 
             /** SetSubjectCommand trust. */
-            public trust?: (mokv.v1.IStoredTrust|null);
+            trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new SetSubjectCommand instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SetSubjectCommand instance
              */
-            public static create(properties?: mokv.v1.ISetSubjectCommand): mokv.v1.SetSubjectCommand;
+            static create(properties?: mokv.v1.ISetSubjectCommand): mokv.v1.SetSubjectCommand;
 
             /**
              * Encodes the specified SetSubjectCommand message. Does not implicitly {@link mokv.v1.SetSubjectCommand.verify|verify} messages.
@@ -14504,7 +14564,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISetSubjectCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISetSubjectCommand, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SetSubjectCommand message from the specified reader or buffer.
@@ -14514,7 +14574,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetSubjectCommand;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetSubjectCommand;
         }
 
         /** Properties of a SnapshotRecord. */
@@ -14579,7 +14639,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotRecord. */
-        class SnapshotRecord implements ISnapshotRecord {
+        class SnapshotRecord {
 
             /**
              * Constructs a new SnapshotRecord.
@@ -14588,68 +14648,68 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotRecord);
 
             /** SnapshotRecord key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** SnapshotRecord value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** SnapshotRecord stamp. */
-            public stamp: Uint8Array;
+            stamp: Uint8Array;
 
             /** SnapshotRecord createRevision. */
-            public createRevision: number;
+            createRevision: number;
 
             /** SnapshotRecord modRevision. */
-            public modRevision: number;
+            modRevision: number;
 
             /** SnapshotRecord version. */
-            public version: number;
+            version: number;
 
             /** SnapshotRecord expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** SnapshotRecord leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** SnapshotRecord leaseAlias. */
-            public leaseAlias: string;
+            leaseAlias: string;
 
             /** SnapshotRecord eventRevision. */
-            public eventRevision: number;
+            eventRevision: number;
 
             /** SnapshotRecord expired. */
-            public expired: boolean;
+            expired: boolean;
 
             /** SnapshotRecord eventStamp. */
-            public eventStamp: Uint8Array;
+            eventStamp: Uint8Array;
 
             /** SnapshotRecord header. */
-            public header?: (mokv.v1.ISnapshotHeader|null);
+            header?: (mokv.v1.ISnapshotHeader|null);
 
             /** SnapshotRecord lease. */
-            public lease?: (mokv.v1.ISnapshotLease|null);
+            lease?: (mokv.v1.ISnapshotLease|null);
 
             /** SnapshotRecord client. */
-            public client?: (mokv.v1.ISnapshotClient|null);
+            client?: (mokv.v1.ISnapshotClient|null);
 
             /** SnapshotRecord staged. */
-            public staged?: (mokv.v1.IStagedKey|null);
+            staged?: (mokv.v1.IStagedKey|null);
 
             /** SnapshotRecord stagedLease. */
-            public stagedLease?: (mokv.v1.IStagedLease|null);
+            stagedLease?: (mokv.v1.IStagedLease|null);
 
             /** SnapshotRecord kept. */
-            public kept?: (Uint8Array|null);
+            kept?: (Uint8Array|null);
 
             /** SnapshotRecord stagedKept. */
-            public stagedKept?: (Uint8Array|null);
+            stagedKept?: (Uint8Array|null);
 
             /**
              * Creates a new SnapshotRecord instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotRecord instance
              */
-            public static create(properties?: mokv.v1.ISnapshotRecord): mokv.v1.SnapshotRecord;
+            static create(properties?: mokv.v1.ISnapshotRecord): mokv.v1.SnapshotRecord;
 
             /**
              * Encodes the specified SnapshotRecord message. Does not implicitly {@link mokv.v1.SnapshotRecord.verify|verify} messages.
@@ -14657,7 +14717,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRecord, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotRecord, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotRecord message from the specified reader or buffer.
@@ -14667,7 +14727,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotRecord;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotRecord;
         }
 
         /** Properties of a Kept. */
@@ -14678,10 +14738,13 @@ export namespace mokv {
 
             /** Kept version */
             version?: (mokv.v1.IKeptVersion|null);
+
+            /** Kept kind */
+            kind?: ("rule"|"version");
         }
 
         /** Represents a Kept. */
-        class Kept implements IKept {
+        class Kept {
 
             /**
              * Constructs a new Kept.
@@ -14690,20 +14753,20 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKept);
 
             /** Kept rule. */
-            public rule?: (mokv.v1.IKeptRule|null);
+            rule?: (mokv.v1.IKeptRule|null);
 
             /** Kept version. */
-            public version?: (mokv.v1.IKeptVersion|null);
+            version?: (mokv.v1.IKeptVersion|null);
 
             /** Kept kind. */
-            public kind?: ("rule"|"version");
+            kind?: ("rule"|"version");
 
             /**
              * Creates a new Kept instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Kept instance
              */
-            public static create(properties?: mokv.v1.IKept): mokv.v1.Kept;
+            static create(properties?: mokv.v1.IKept): mokv.v1.Kept;
 
             /**
              * Encodes the specified Kept message. Does not implicitly {@link mokv.v1.Kept.verify|verify} messages.
@@ -14711,7 +14774,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKept, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKept, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Kept message from the specified reader or buffer.
@@ -14721,7 +14784,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Kept;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Kept;
         }
 
         /** Properties of a KeptRule. */
@@ -14744,7 +14807,7 @@ export namespace mokv {
         }
 
         /** Represents a KeptRule. */
-        class KeptRule implements IKeptRule {
+        class KeptRule {
 
             /**
              * Constructs a new KeptRule.
@@ -14753,26 +14816,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeptRule);
 
             /** KeptRule prefix. */
-            public prefix: Uint8Array;
+            prefix: Uint8Array;
 
             /** KeptRule versions. */
-            public versions: number;
+            versions: number;
 
             /** KeptRule deletedMs. */
-            public deletedMs: number;
+            deletedMs: number;
 
             /** KeptRule sinceRevision. */
-            public sinceRevision: number;
+            sinceRevision: number;
 
             /** KeptRule sinceMs. */
-            public sinceMs: number;
+            sinceMs: number;
 
             /**
              * Creates a new KeptRule instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeptRule instance
              */
-            public static create(properties?: mokv.v1.IKeptRule): mokv.v1.KeptRule;
+            static create(properties?: mokv.v1.IKeptRule): mokv.v1.KeptRule;
 
             /**
              * Encodes the specified KeptRule message. Does not implicitly {@link mokv.v1.KeptRule.verify|verify} messages.
@@ -14780,7 +14843,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptRule, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeptRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeptRule message from the specified reader or buffer.
@@ -14790,7 +14853,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptRule;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptRule;
         }
 
         /** Properties of a KeptVersion. */
@@ -14831,7 +14894,7 @@ export namespace mokv {
         }
 
         /** Represents a KeptVersion. */
-        class KeptVersion implements IKeptVersion {
+        class KeptVersion {
 
             /**
              * Constructs a new KeptVersion.
@@ -14840,44 +14903,44 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IKeptVersion);
 
             /** KeptVersion key. */
-            public key: Uint8Array;
+            key: Uint8Array;
 
             /** KeptVersion value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** KeptVersion stamp. */
-            public stamp: Uint8Array;
+            stamp: Uint8Array;
 
             /** KeptVersion createRevision. */
-            public createRevision: number;
+            createRevision: number;
 
             /** KeptVersion modRevision. */
-            public modRevision: number;
+            modRevision: number;
 
             /** KeptVersion version. */
-            public version: number;
+            version: number;
 
             /** KeptVersion expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** KeptVersion end. */
-            public end: number;
+            end: number;
 
             /** KeptVersion endRevision. */
-            public endRevision: number;
+            endRevision: number;
 
             /** KeptVersion endStamp. */
-            public endStamp: Uint8Array;
+            endStamp: Uint8Array;
 
             /** KeptVersion dropAtMs. */
-            public dropAtMs: number;
+            dropAtMs: number;
 
             /**
              * Creates a new KeptVersion instance using the specified properties.
              * @param [properties] Properties to set
              * @returns KeptVersion instance
              */
-            public static create(properties?: mokv.v1.IKeptVersion): mokv.v1.KeptVersion;
+            static create(properties?: mokv.v1.IKeptVersion): mokv.v1.KeptVersion;
 
             /**
              * Encodes the specified KeptVersion message. Does not implicitly {@link mokv.v1.KeptVersion.verify|verify} messages.
@@ -14885,7 +14948,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IKeptVersion, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IKeptVersion, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a KeptVersion message from the specified reader or buffer.
@@ -14895,7 +14958,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptVersion;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptVersion;
         }
 
         /** Properties of a SnapshotHeader. */
@@ -14978,7 +15041,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotHeader. */
-        class SnapshotHeader implements ISnapshotHeader {
+        class SnapshotHeader {
 
             /**
              * Constructs a new SnapshotHeader.
@@ -14987,86 +15050,86 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotHeader);
 
             /** SnapshotHeader format. */
-            public format: number;
+            format: number;
 
             /** SnapshotHeader revision. */
-            public revision: number;
+            revision: number;
 
             /** SnapshotHeader keys. */
-            public keys: number;
+            keys: number;
 
             /** SnapshotHeader appliedHash. */
-            public appliedHash: number;
+            appliedHash: number;
 
             /** SnapshotHeader timeMs. */
-            public timeMs: number;
+            timeMs: number;
 
             /** SnapshotHeader lastLeaseId. */
-            public lastLeaseId: number;
+            lastLeaseId: number;
 
             /** SnapshotHeader leases. */
-            public leases: number;
+            leases: number;
 
             /** SnapshotHeader clients. */
-            public clients: number;
+            clients: number;
 
             /** SnapshotHeader staged. */
-            public staged: number;
+            staged: number;
 
             /** SnapshotHeader restoreId. */
-            public restoreId: Uint8Array;
+            restoreId: Uint8Array;
 
             /** SnapshotHeader clusterId. */
-            public clusterId: string;
+            clusterId: string;
 
             /** SnapshotHeader clusterVersion. */
-            public clusterVersion: number;
+            clusterVersion: number;
 
             /** SnapshotHeader leaseClockMs. */
-            public leaseClockMs: number;
+            leaseClockMs: number;
 
             /** SnapshotHeader historyRevisions. */
-            public historyRevisions: number;
+            historyRevisions: number;
 
             /** SnapshotHeader events. */
-            public events: number;
+            events: number;
 
             /** SnapshotHeader compaction. */
-            public compaction: number;
+            compaction: number;
 
             /** SnapshotHeader limits. */
-            public limits?: (mokv.v1.IStateLimits|null);
+            limits?: (mokv.v1.IStateLimits|null);
 
             /** SnapshotHeader kept. */
-            public kept: number;
+            kept: number;
 
             /** SnapshotHeader restoredMs. */
-            public restoredMs: number;
+            restoredMs: number;
 
             /** SnapshotHeader subjects. */
-            public subjects?: (mokv.v1.IStoredSubjects|null);
+            subjects?: (mokv.v1.IStoredSubjects|null);
 
             /** SnapshotHeader wallMs. */
-            public wallMs: number;
+            wallMs: number;
 
             /** SnapshotHeader epochs. */
-            public epochs: mokv.v1.IClockEpoch[];
+            epochs: mokv.v1.IClockEpoch[];
 
             /** SnapshotHeader isContinuous. */
-            public isContinuous: boolean;
+            isContinuous: boolean;
 
             /** SnapshotHeader leased. */
-            public leased?: (mokv.v1.ILeasedSpans|null);
+            leased?: (mokv.v1.ILeasedSpans|null);
 
             /** SnapshotHeader restores. */
-            public restores: number;
+            restores: number;
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotHeader instance
              */
-            public static create(properties?: mokv.v1.ISnapshotHeader): mokv.v1.SnapshotHeader;
+            static create(properties?: mokv.v1.ISnapshotHeader): mokv.v1.SnapshotHeader;
 
             /**
              * Encodes the specified SnapshotHeader message. Does not implicitly {@link mokv.v1.SnapshotHeader.verify|verify} messages.
@@ -15074,7 +15137,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotHeader, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotHeader, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotHeader message from the specified reader or buffer.
@@ -15084,7 +15147,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotHeader;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotHeader;
         }
 
         /** Properties of a ClockEpoch. */
@@ -15104,7 +15167,7 @@ export namespace mokv {
         }
 
         /** Represents a ClockEpoch. */
-        class ClockEpoch implements IClockEpoch {
+        class ClockEpoch {
 
             /**
              * Constructs a new ClockEpoch.
@@ -15113,23 +15176,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IClockEpoch);
 
             /** ClockEpoch revision. */
-            public revision: number;
+            revision: number;
 
             /** ClockEpoch startMs. */
-            public startMs: number;
+            startMs: number;
 
             /** ClockEpoch expectedMs. */
-            public expectedMs: number;
+            expectedMs: number;
 
             /** ClockEpoch isObserved. */
-            public isObserved: boolean;
+            isObserved: boolean;
 
             /**
              * Creates a new ClockEpoch instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ClockEpoch instance
              */
-            public static create(properties?: mokv.v1.IClockEpoch): mokv.v1.ClockEpoch;
+            static create(properties?: mokv.v1.IClockEpoch): mokv.v1.ClockEpoch;
 
             /**
              * Encodes the specified ClockEpoch message. Does not implicitly {@link mokv.v1.ClockEpoch.verify|verify} messages.
@@ -15137,7 +15200,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IClockEpoch, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IClockEpoch, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ClockEpoch message from the specified reader or buffer.
@@ -15147,7 +15210,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClockEpoch;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ClockEpoch;
         }
 
         /** Properties of a SnapshotLease. */
@@ -15170,7 +15233,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotLease. */
-        class SnapshotLease implements ISnapshotLease {
+        class SnapshotLease {
 
             /**
              * Constructs a new SnapshotLease.
@@ -15179,26 +15242,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotLease);
 
             /** SnapshotLease id. */
-            public id: number;
+            id: number;
 
             /** SnapshotLease owner. */
-            public owner: Uint8Array;
+            owner: Uint8Array;
 
             /** SnapshotLease ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /** SnapshotLease expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** SnapshotLease alias. */
-            public alias: string;
+            alias: string;
 
             /**
              * Creates a new SnapshotLease instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotLease instance
              */
-            public static create(properties?: mokv.v1.ISnapshotLease): mokv.v1.SnapshotLease;
+            static create(properties?: mokv.v1.ISnapshotLease): mokv.v1.SnapshotLease;
 
             /**
              * Encodes the specified SnapshotLease message. Does not implicitly {@link mokv.v1.SnapshotLease.verify|verify} messages.
@@ -15206,7 +15269,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotLease message from the specified reader or buffer.
@@ -15216,7 +15279,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotLease;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotLease;
         }
 
         /** Properties of a SnapshotClient. */
@@ -15236,7 +15299,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotClient. */
-        class SnapshotClient implements ISnapshotClient {
+        class SnapshotClient {
 
             /**
              * Constructs a new SnapshotClient.
@@ -15245,23 +15308,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotClient);
 
             /** SnapshotClient client. */
-            public client: Uint8Array;
+            client: Uint8Array;
 
             /** SnapshotClient firstOpen. */
-            public firstOpen: number;
+            firstOpen: number;
 
             /** SnapshotClient requests. */
-            public requests: mokv.v1.ISnapshotRequest[];
+            requests: mokv.v1.ISnapshotRequest[];
 
             /** SnapshotClient seenMs. */
-            public seenMs: number;
+            seenMs: number;
 
             /**
              * Creates a new SnapshotClient instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotClient instance
              */
-            public static create(properties?: mokv.v1.ISnapshotClient): mokv.v1.SnapshotClient;
+            static create(properties?: mokv.v1.ISnapshotClient): mokv.v1.SnapshotClient;
 
             /**
              * Encodes the specified SnapshotClient message. Does not implicitly {@link mokv.v1.SnapshotClient.verify|verify} messages.
@@ -15269,7 +15332,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotClient, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotClient, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotClient message from the specified reader or buffer.
@@ -15279,7 +15342,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotClient;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotClient;
         }
 
         /** Properties of a SnapshotRequest. */
@@ -15299,7 +15362,7 @@ export namespace mokv {
         }
 
         /** Represents a SnapshotRequest. */
-        class SnapshotRequest implements ISnapshotRequest {
+        class SnapshotRequest {
 
             /**
              * Constructs a new SnapshotRequest.
@@ -15308,23 +15371,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ISnapshotRequest);
 
             /** SnapshotRequest sequence. */
-            public sequence: number;
+            sequence: number;
 
             /** SnapshotRequest commandHash. */
-            public commandHash: number;
+            commandHash: number;
 
             /** SnapshotRequest outcome. */
-            public outcome?: (mokv.v1.IRememberedOutcome|null);
+            outcome?: (mokv.v1.IRememberedOutcome|null);
 
             /** SnapshotRequest restores. */
-            public restores: number;
+            restores: number;
 
             /**
              * Creates a new SnapshotRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns SnapshotRequest instance
              */
-            public static create(properties?: mokv.v1.ISnapshotRequest): mokv.v1.SnapshotRequest;
+            static create(properties?: mokv.v1.ISnapshotRequest): mokv.v1.SnapshotRequest;
 
             /**
              * Encodes the specified SnapshotRequest message. Does not implicitly {@link mokv.v1.SnapshotRequest.verify|verify} messages.
@@ -15332,7 +15395,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a SnapshotRequest message from the specified reader or buffer.
@@ -15342,7 +15405,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotRequest;
         }
 
         /** Properties of a RememberedOutcome. */
@@ -15401,10 +15464,13 @@ export namespace mokv {
 
             /** RememberedOutcome overflows */
             overflows?: (boolean|null);
+
+            /** RememberedOutcome kind */
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
         }
 
         /** Represents a RememberedOutcome. */
-        class RememberedOutcome implements IRememberedOutcome {
+        class RememberedOutcome {
 
             /**
              * Constructs a new RememberedOutcome.
@@ -15413,68 +15479,68 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRememberedOutcome);
 
             /** RememberedOutcome revision. */
-            public revision: number;
+            revision: number;
 
             /** RememberedOutcome set. */
-            public set?: (boolean|null);
+            set?: (boolean|null);
 
             /** RememberedOutcome delete. */
-            public delete?: (boolean|null);
+            delete?: (boolean|null);
 
             /** RememberedOutcome deleteRange. */
-            public deleteRange?: (number|null);
+            deleteRange?: (number|null);
 
             /** RememberedOutcome touch. */
-            public touch?: (number|null);
+            touch?: (number|null);
 
             /** RememberedOutcome txn. */
-            public txn?: (mokv.v1.IRememberedTxn|null);
+            txn?: (mokv.v1.IRememberedTxn|null);
 
             /** RememberedOutcome lease. */
-            public lease?: (mokv.v1.IRememberedLease|null);
+            lease?: (mokv.v1.IRememberedLease|null);
 
             /** RememberedOutcome revoked. */
-            public revoked?: (number|null);
+            revoked?: (number|null);
 
             /** RememberedOutcome expired. */
-            public expired?: (number|null);
+            expired?: (number|null);
 
             /** RememberedOutcome staged. */
-            public staged?: (number|null);
+            staged?: (number|null);
 
             /** RememberedOutcome restored. */
-            public restored?: (number|null);
+            restored?: (number|null);
 
             /** RememberedOutcome rejected. */
-            public rejected?: (string|null);
+            rejected?: (string|null);
 
             /** RememberedOutcome conditionFailed. */
-            public conditionFailed?: (boolean|null);
+            conditionFailed?: (boolean|null);
 
             /** RememberedOutcome notFound. */
-            public notFound?: (string|null);
+            notFound?: (string|null);
 
             /** RememberedOutcome noCounter. */
-            public noCounter?: (Uint8Array|null);
+            noCounter?: (Uint8Array|null);
 
             /** RememberedOutcome previous. */
-            public previous?: (mokv.v1.IRememberedItem|null);
+            previous?: (mokv.v1.IRememberedItem|null);
 
             /** RememberedOutcome counter. */
-            public counter: string;
+            counter: string;
 
             /** RememberedOutcome overflows. */
-            public overflows: boolean;
+            overflows: boolean;
 
             /** RememberedOutcome kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
 
             /**
              * Creates a new RememberedOutcome instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RememberedOutcome instance
              */
-            public static create(properties?: mokv.v1.IRememberedOutcome): mokv.v1.RememberedOutcome;
+            static create(properties?: mokv.v1.IRememberedOutcome): mokv.v1.RememberedOutcome;
 
             /**
              * Encodes the specified RememberedOutcome message. Does not implicitly {@link mokv.v1.RememberedOutcome.verify|verify} messages.
@@ -15482,7 +15548,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedOutcome, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRememberedOutcome, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedOutcome message from the specified reader or buffer.
@@ -15492,7 +15558,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedOutcome;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedOutcome;
         }
 
         /** Properties of a RememberedLease. */
@@ -15506,7 +15572,7 @@ export namespace mokv {
         }
 
         /** Represents a RememberedLease. */
-        class RememberedLease implements IRememberedLease {
+        class RememberedLease {
 
             /**
              * Constructs a new RememberedLease.
@@ -15515,17 +15581,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRememberedLease);
 
             /** RememberedLease id. */
-            public id: number;
+            id: number;
 
             /** RememberedLease ttlMs. */
-            public ttlMs: number;
+            ttlMs: number;
 
             /**
              * Creates a new RememberedLease instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RememberedLease instance
              */
-            public static create(properties?: mokv.v1.IRememberedLease): mokv.v1.RememberedLease;
+            static create(properties?: mokv.v1.IRememberedLease): mokv.v1.RememberedLease;
 
             /**
              * Encodes the specified RememberedLease message. Does not implicitly {@link mokv.v1.RememberedLease.verify|verify} messages.
@@ -15533,7 +15599,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedLease, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRememberedLease, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedLease message from the specified reader or buffer.
@@ -15543,7 +15609,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedLease;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedLease;
         }
 
         /** Properties of a RememberedItem. */
@@ -15572,7 +15638,7 @@ export namespace mokv {
         }
 
         /** Represents a RememberedItem. */
-        class RememberedItem implements IRememberedItem {
+        class RememberedItem {
 
             /**
              * Constructs a new RememberedItem.
@@ -15581,32 +15647,32 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRememberedItem);
 
             /** RememberedItem value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /** RememberedItem createRevision. */
-            public createRevision: number;
+            createRevision: number;
 
             /** RememberedItem modRevision. */
-            public modRevision: number;
+            modRevision: number;
 
             /** RememberedItem version. */
-            public version: number;
+            version: number;
 
             /** RememberedItem expiresAtMs. */
-            public expiresAtMs: number;
+            expiresAtMs: number;
 
             /** RememberedItem leaseId. */
-            public leaseId: number;
+            leaseId: number;
 
             /** RememberedItem stamp. */
-            public stamp: Uint8Array;
+            stamp: Uint8Array;
 
             /**
              * Creates a new RememberedItem instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RememberedItem instance
              */
-            public static create(properties?: mokv.v1.IRememberedItem): mokv.v1.RememberedItem;
+            static create(properties?: mokv.v1.IRememberedItem): mokv.v1.RememberedItem;
 
             /**
              * Encodes the specified RememberedItem message. Does not implicitly {@link mokv.v1.RememberedItem.verify|verify} messages.
@@ -15614,7 +15680,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedItem, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRememberedItem, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedItem message from the specified reader or buffer.
@@ -15624,7 +15690,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedItem;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedItem;
         }
 
         /** Properties of a RememberedTxn. */
@@ -15638,7 +15704,7 @@ export namespace mokv {
         }
 
         /** Represents a RememberedTxn. */
-        class RememberedTxn implements IRememberedTxn {
+        class RememberedTxn {
 
             /**
              * Constructs a new RememberedTxn.
@@ -15647,17 +15713,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRememberedTxn);
 
             /** RememberedTxn succeeded. */
-            public succeeded: boolean;
+            succeeded: boolean;
 
             /** RememberedTxn results. */
-            public results: mokv.v1.IRememberedResult[];
+            results: mokv.v1.IRememberedResult[];
 
             /**
              * Creates a new RememberedTxn instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RememberedTxn instance
              */
-            public static create(properties?: mokv.v1.IRememberedTxn): mokv.v1.RememberedTxn;
+            static create(properties?: mokv.v1.IRememberedTxn): mokv.v1.RememberedTxn;
 
             /**
              * Encodes the specified RememberedTxn message. Does not implicitly {@link mokv.v1.RememberedTxn.verify|verify} messages.
@@ -15665,7 +15731,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedTxn, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRememberedTxn, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedTxn message from the specified reader or buffer.
@@ -15675,7 +15741,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedTxn;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedTxn;
         }
 
         /** Properties of a RememberedResult. */
@@ -15689,10 +15755,13 @@ export namespace mokv {
 
             /** RememberedResult absent */
             absent?: (boolean|null);
+
+            /** RememberedResult kind */
+            kind?: ("get"|"write"|"absent");
         }
 
         /** Represents a RememberedResult. */
-        class RememberedResult implements IRememberedResult {
+        class RememberedResult {
 
             /**
              * Constructs a new RememberedResult.
@@ -15701,23 +15770,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IRememberedResult);
 
             /** RememberedResult get. */
-            public get?: (mokv.v1.IRememberedItem|null);
+            get?: (mokv.v1.IRememberedItem|null);
 
             /** RememberedResult write. */
-            public write?: (mokv.v1.IRememberedOutcome|null);
+            write?: (mokv.v1.IRememberedOutcome|null);
 
             /** RememberedResult absent. */
-            public absent?: (boolean|null);
+            absent?: (boolean|null);
 
             /** RememberedResult kind. */
-            public kind?: ("get"|"write"|"absent");
+            kind?: ("get"|"write"|"absent");
 
             /**
              * Creates a new RememberedResult instance using the specified properties.
              * @param [properties] Properties to set
              * @returns RememberedResult instance
              */
-            public static create(properties?: mokv.v1.IRememberedResult): mokv.v1.RememberedResult;
+            static create(properties?: mokv.v1.IRememberedResult): mokv.v1.RememberedResult;
 
             /**
              * Encodes the specified RememberedResult message. Does not implicitly {@link mokv.v1.RememberedResult.verify|verify} messages.
@@ -15725,7 +15794,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IRememberedResult, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IRememberedResult, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a RememberedResult message from the specified reader or buffer.
@@ -15735,7 +15804,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedResult;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RememberedResult;
         }
 
         /** Properties of a StoredSubjects. */
@@ -15755,7 +15824,7 @@ export namespace mokv {
         }
 
         /** Represents a StoredSubjects. */
-        class StoredSubjects implements IStoredSubjects {
+        class StoredSubjects {
 
             /**
              * Constructs a new StoredSubjects.
@@ -15764,23 +15833,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStoredSubjects);
 
             /** StoredSubjects subjects. */
-            public subjects: mokv.v1.IStoredSubject[];
+            subjects: mokv.v1.IStoredSubject[];
 
             /** StoredSubjects version. */
-            public version: number;
+            version: number;
 
             /** StoredSubjects loginKey. */
-            public loginKey: string;
+            loginKey: string;
 
             /** StoredSubjects trust. */
-            public trust?: (mokv.v1.IStoredTrust|null);
+            trust?: (mokv.v1.IStoredTrust|null);
 
             /**
              * Creates a new StoredSubjects instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StoredSubjects instance
              */
-            public static create(properties?: mokv.v1.IStoredSubjects): mokv.v1.StoredSubjects;
+            static create(properties?: mokv.v1.IStoredSubjects): mokv.v1.StoredSubjects;
 
             /**
              * Encodes the specified StoredSubjects message. Does not implicitly {@link mokv.v1.StoredSubjects.verify|verify} messages.
@@ -15788,7 +15857,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubjects, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStoredSubjects, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredSubjects message from the specified reader or buffer.
@@ -15798,7 +15867,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubjects;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubjects;
         }
 
         /** Properties of a StoredTrust. */
@@ -15842,7 +15911,7 @@ export namespace mokv {
         }
 
         /** Represents a StoredTrust. */
-        class StoredTrust implements IStoredTrust {
+        class StoredTrust {
 
             /**
              * Constructs a new StoredTrust.
@@ -15851,47 +15920,47 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStoredTrust);
 
             /** StoredTrust revocations. */
-            public revocations: mokv.v1.StoredTrust.IRevocation[];
+            revocations: mokv.v1.StoredTrust.IRevocation[];
 
             /** StoredTrust invitations. */
-            public invitations: mokv.v1.StoredTrust.IInvitation[];
+            invitations: mokv.v1.StoredTrust.IInvitation[];
 
             /** StoredTrust acceptsTokens. */
-            public acceptsTokens?: (boolean|null);
+            acceptsTokens?: (boolean|null);
 
             /** StoredTrust pendingVoters. */
-            public pendingVoters: string[];
+            pendingVoters: string[];
 
             /** StoredTrust formerClusterIds. */
-            public formerClusterIds: string[];
+            formerClusterIds: string[];
 
             /** StoredTrust removeRevocations. */
-            public removeRevocations: string[];
+            removeRevocations: string[];
 
             /** StoredTrust removeInvitations. */
-            public removeInvitations: string[];
+            removeInvitations: string[];
 
             /** StoredTrust removePendingVoters. */
-            public removePendingVoters: string[];
+            removePendingVoters: string[];
 
             /** StoredTrust rotation. */
-            public rotation?: (mokv.v1.StoredTrust.IRotation|null);
+            rotation?: (mokv.v1.StoredTrust.IRotation|null);
 
             /** StoredTrust policy. */
-            public policy?: (mokv.v1.StoredTrust.IPolicy|null);
+            policy?: (mokv.v1.StoredTrust.IPolicy|null);
 
             /** StoredTrust gossipKeys. */
-            public gossipKeys?: (mokv.v1.StoredTrust.IGossipKeys|null);
+            gossipKeys?: (mokv.v1.StoredTrust.IGossipKeys|null);
 
             /** StoredTrust backups. */
-            public backups?: (mokv.v1.StoredTrust.IBackups|null);
+            backups?: (mokv.v1.StoredTrust.IBackups|null);
 
             /**
              * Creates a new StoredTrust instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StoredTrust instance
              */
-            public static create(properties?: mokv.v1.IStoredTrust): mokv.v1.StoredTrust;
+            static create(properties?: mokv.v1.IStoredTrust): mokv.v1.StoredTrust;
 
             /**
              * Encodes the specified StoredTrust message. Does not implicitly {@link mokv.v1.StoredTrust.verify|verify} messages.
@@ -15899,7 +15968,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredTrust, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStoredTrust, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredTrust message from the specified reader or buffer.
@@ -15909,7 +15978,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust;
         }
 
         namespace StoredTrust {
@@ -15934,7 +16003,7 @@ export namespace mokv {
             }
 
             /** Represents a Policy. */
-            class Policy implements IPolicy {
+            class Policy {
 
                 /**
                  * Constructs a new Policy.
@@ -15943,26 +16012,26 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IPolicy);
 
                 /** Policy version. */
-                public version: number;
+                version: number;
 
                 /** Policy digest. */
-                public digest: string;
+                digest: string;
 
                 /** Policy policy. */
-                public policy: string;
+                policy: string;
 
                 /** Policy model. */
-                public model: string;
+                model: string;
 
                 /** Policy author. */
-                public author: string;
+                author: string;
 
                 /**
                  * Creates a new Policy instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Policy instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IPolicy): mokv.v1.StoredTrust.Policy;
+                static create(properties?: mokv.v1.StoredTrust.IPolicy): mokv.v1.StoredTrust.Policy;
 
                 /**
                  * Encodes the specified Policy message. Does not implicitly {@link mokv.v1.StoredTrust.Policy.verify|verify} messages.
@@ -15970,7 +16039,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IPolicy, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IPolicy, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Policy message from the specified reader or buffer.
@@ -15980,7 +16049,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Policy;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Policy;
             }
 
             /** Properties of a GossipKeys. */
@@ -15994,7 +16063,7 @@ export namespace mokv {
             }
 
             /** Represents a GossipKeys. */
-            class GossipKeys implements IGossipKeys {
+            class GossipKeys {
 
                 /**
                  * Constructs a new GossipKeys.
@@ -16003,17 +16072,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IGossipKeys);
 
                 /** GossipKeys version. */
-                public version: number;
+                version: number;
 
                 /** GossipKeys fingerprints. */
-                public fingerprints: string[];
+                fingerprints: string[];
 
                 /**
                  * Creates a new GossipKeys instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns GossipKeys instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IGossipKeys): mokv.v1.StoredTrust.GossipKeys;
+                static create(properties?: mokv.v1.StoredTrust.IGossipKeys): mokv.v1.StoredTrust.GossipKeys;
 
                 /**
                  * Encodes the specified GossipKeys message. Does not implicitly {@link mokv.v1.StoredTrust.GossipKeys.verify|verify} messages.
@@ -16021,7 +16090,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IGossipKeys, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a GossipKeys message from the specified reader or buffer.
@@ -16031,7 +16100,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.GossipKeys;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.GossipKeys;
             }
 
             /** Properties of a Backups. */
@@ -16045,7 +16114,7 @@ export namespace mokv {
             }
 
             /** Represents a Backups. */
-            class Backups implements IBackups {
+            class Backups {
 
                 /**
                  * Constructs a new Backups.
@@ -16054,17 +16123,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IBackups);
 
                 /** Backups members. */
-                public members: mokv.v1.StoredTrust.IBackupMember[];
+                members: mokv.v1.StoredTrust.IBackupMember[];
 
                 /** Backups dismissed. */
-                public dismissed: boolean;
+                dismissed: boolean;
 
                 /**
                  * Creates a new Backups instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Backups instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IBackups): mokv.v1.StoredTrust.Backups;
+                static create(properties?: mokv.v1.StoredTrust.IBackups): mokv.v1.StoredTrust.Backups;
 
                 /**
                  * Encodes the specified Backups message. Does not implicitly {@link mokv.v1.StoredTrust.Backups.verify|verify} messages.
@@ -16072,7 +16141,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IBackups, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IBackups, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Backups message from the specified reader or buffer.
@@ -16082,7 +16151,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Backups;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Backups;
             }
 
             /** Properties of a BackupMember. */
@@ -16096,7 +16165,7 @@ export namespace mokv {
             }
 
             /** Represents a BackupMember. */
-            class BackupMember implements IBackupMember {
+            class BackupMember {
 
                 /**
                  * Constructs a new BackupMember.
@@ -16105,17 +16174,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IBackupMember);
 
                 /** BackupMember id. */
-                public id: string;
+                id: string;
 
                 /** BackupMember settings. */
-                public settings: string[];
+                settings: string[];
 
                 /**
                  * Creates a new BackupMember instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns BackupMember instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IBackupMember): mokv.v1.StoredTrust.BackupMember;
+                static create(properties?: mokv.v1.StoredTrust.IBackupMember): mokv.v1.StoredTrust.BackupMember;
 
                 /**
                  * Encodes the specified BackupMember message. Does not implicitly {@link mokv.v1.StoredTrust.BackupMember.verify|verify} messages.
@@ -16123,7 +16192,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IBackupMember, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a BackupMember message from the specified reader or buffer.
@@ -16133,7 +16202,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.BackupMember;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.BackupMember;
             }
 
             /** Properties of a Rotation. */
@@ -16156,7 +16225,7 @@ export namespace mokv {
             }
 
             /** Represents a Rotation. */
-            class Rotation implements IRotation {
+            class Rotation {
 
                 /**
                  * Constructs a new Rotation.
@@ -16165,26 +16234,26 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IRotation);
 
                 /** Rotation step. */
-                public step: string;
+                step: string;
 
                 /** Rotation certificate. */
-                public certificate: string;
+                certificate: string;
 
                 /** Rotation trustedMs. */
-                public trustedMs: number;
+                trustedMs: number;
 
                 /** Rotation oldFingerprint. */
-                public oldFingerprint: string;
+                oldFingerprint: string;
 
                 /** Rotation abandoned. */
-                public abandoned: string[];
+                abandoned: string[];
 
                 /**
                  * Creates a new Rotation instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Rotation instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IRotation): mokv.v1.StoredTrust.Rotation;
+                static create(properties?: mokv.v1.StoredTrust.IRotation): mokv.v1.StoredTrust.Rotation;
 
                 /**
                  * Encodes the specified Rotation message. Does not implicitly {@link mokv.v1.StoredTrust.Rotation.verify|verify} messages.
@@ -16192,7 +16261,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRotation, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IRotation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Rotation message from the specified reader or buffer.
@@ -16202,7 +16271,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Rotation;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Rotation;
             }
 
             /** Properties of a Revocation. */
@@ -16222,7 +16291,7 @@ export namespace mokv {
             }
 
             /** Represents a Revocation. */
-            class Revocation implements IRevocation {
+            class Revocation {
 
                 /**
                  * Constructs a new Revocation.
@@ -16231,23 +16300,23 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IRevocation);
 
                 /** Revocation serial. */
-                public serial: string;
+                serial: string;
 
                 /** Revocation user. */
-                public user: string;
+                user: string;
 
                 /** Revocation revokedMs. */
-                public revokedMs: number;
+                revokedMs: number;
 
                 /** Revocation expiresMs. */
-                public expiresMs: number;
+                expiresMs: number;
 
                 /**
                  * Creates a new Revocation instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Revocation instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IRevocation): mokv.v1.StoredTrust.Revocation;
+                static create(properties?: mokv.v1.StoredTrust.IRevocation): mokv.v1.StoredTrust.Revocation;
 
                 /**
                  * Encodes the specified Revocation message. Does not implicitly {@link mokv.v1.StoredTrust.Revocation.verify|verify} messages.
@@ -16255,7 +16324,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IRevocation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Revocation message from the specified reader or buffer.
@@ -16265,7 +16334,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Revocation;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Revocation;
             }
 
             /** Properties of an Invitation. */
@@ -16297,7 +16366,7 @@ export namespace mokv {
             }
 
             /** Represents an Invitation. */
-            class Invitation implements IInvitation {
+            class Invitation {
 
                 /**
                  * Constructs a new Invitation.
@@ -16306,35 +16375,35 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredTrust.IInvitation);
 
                 /** Invitation serial. */
-                public serial: string;
+                serial: string;
 
                 /** Invitation creator. */
-                public creator: string;
+                creator: string;
 
                 /** Invitation createdMs. */
-                public createdMs: number;
+                createdMs: number;
 
                 /** Invitation expiresMs. */
-                public expiresMs: number;
+                expiresMs: number;
 
                 /** Invitation replaces. */
-                public replaces: string;
+                replaces: string;
 
                 /** Invitation usedBy. */
-                public usedBy: string;
+                usedBy: string;
 
                 /** Invitation usedMs. */
-                public usedMs: number;
+                usedMs: number;
 
                 /** Invitation attemptHash. */
-                public attemptHash: string;
+                attemptHash: string;
 
                 /**
                  * Creates a new Invitation instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Invitation instance
                  */
-                public static create(properties?: mokv.v1.StoredTrust.IInvitation): mokv.v1.StoredTrust.Invitation;
+                static create(properties?: mokv.v1.StoredTrust.IInvitation): mokv.v1.StoredTrust.Invitation;
 
                 /**
                  * Encodes the specified Invitation message. Does not implicitly {@link mokv.v1.StoredTrust.Invitation.verify|verify} messages.
@@ -16342,7 +16411,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredTrust.IInvitation, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an Invitation message from the specified reader or buffer.
@@ -16352,7 +16421,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Invitation;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredTrust.Invitation;
             }
         }
 
@@ -16385,7 +16454,7 @@ export namespace mokv {
         }
 
         /** Represents a StoredSubject. */
-        class StoredSubject implements IStoredSubject {
+        class StoredSubject {
 
             /**
              * Constructs a new StoredSubject.
@@ -16394,35 +16463,35 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IStoredSubject);
 
             /** StoredSubject name. */
-            public name: string;
+            name: string;
 
             /** StoredSubject isRole. */
-            public isRole: boolean;
+            isRole: boolean;
 
             /** StoredSubject rules. */
-            public rules: mokv.v1.StoredSubject.IRule[];
+            rules: mokv.v1.StoredSubject.IRule[];
 
             /** StoredSubject roles. */
-            public roles: string[];
+            roles: string[];
 
             /** StoredSubject passwordHash. */
-            public passwordHash: string;
+            passwordHash: string;
 
             /** StoredSubject tokens. */
-            public tokens: mokv.v1.StoredSubject.IToken[];
+            tokens: mokv.v1.StoredSubject.IToken[];
 
             /** StoredSubject certificates. */
-            public certificates: mokv.v1.StoredSubject.ICertificate[];
+            certificates: mokv.v1.StoredSubject.ICertificate[];
 
             /** StoredSubject createdMs. */
-            public createdMs: number;
+            createdMs: number;
 
             /**
              * Creates a new StoredSubject instance using the specified properties.
              * @param [properties] Properties to set
              * @returns StoredSubject instance
              */
-            public static create(properties?: mokv.v1.IStoredSubject): mokv.v1.StoredSubject;
+            static create(properties?: mokv.v1.IStoredSubject): mokv.v1.StoredSubject;
 
             /**
              * Encodes the specified StoredSubject message. Does not implicitly {@link mokv.v1.StoredSubject.verify|verify} messages.
@@ -16430,7 +16499,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IStoredSubject, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IStoredSubject, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a StoredSubject message from the specified reader or buffer.
@@ -16440,7 +16509,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject;
         }
 
         namespace StoredSubject {
@@ -16456,7 +16525,7 @@ export namespace mokv {
             }
 
             /** Represents a Rule. */
-            class Rule implements IRule {
+            class Rule {
 
                 /**
                  * Constructs a new Rule.
@@ -16465,17 +16534,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredSubject.IRule);
 
                 /** Rule action. */
-                public action: string;
+                action: string;
 
                 /** Rule object. */
-                public object: string;
+                object: string;
 
                 /**
                  * Creates a new Rule instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Rule instance
                  */
-                public static create(properties?: mokv.v1.StoredSubject.IRule): mokv.v1.StoredSubject.Rule;
+                static create(properties?: mokv.v1.StoredSubject.IRule): mokv.v1.StoredSubject.Rule;
 
                 /**
                  * Encodes the specified Rule message. Does not implicitly {@link mokv.v1.StoredSubject.Rule.verify|verify} messages.
@@ -16483,7 +16552,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IRule, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredSubject.IRule, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Rule message from the specified reader or buffer.
@@ -16493,7 +16562,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Rule;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Rule;
             }
 
             /** Properties of a Token. */
@@ -16516,7 +16585,7 @@ export namespace mokv {
             }
 
             /** Represents a Token. */
-            class Token implements IToken {
+            class Token {
 
                 /**
                  * Constructs a new Token.
@@ -16525,26 +16594,26 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredSubject.IToken);
 
                 /** Token id. */
-                public id: string;
+                id: string;
 
                 /** Token hash. */
-                public hash: string;
+                hash: string;
 
                 /** Token createdMs. */
-                public createdMs: number;
+                createdMs: number;
 
                 /** Token expiresMs. */
-                public expiresMs: number;
+                expiresMs: number;
 
                 /** Token note. */
-                public note: string;
+                note: string;
 
                 /**
                  * Creates a new Token instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Token instance
                  */
-                public static create(properties?: mokv.v1.StoredSubject.IToken): mokv.v1.StoredSubject.Token;
+                static create(properties?: mokv.v1.StoredSubject.IToken): mokv.v1.StoredSubject.Token;
 
                 /**
                  * Encodes the specified Token message. Does not implicitly {@link mokv.v1.StoredSubject.Token.verify|verify} messages.
@@ -16552,7 +16621,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredSubject.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Token message from the specified reader or buffer.
@@ -16562,7 +16631,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Token;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Token;
             }
 
             /** Properties of a Certificate. */
@@ -16582,7 +16651,7 @@ export namespace mokv {
             }
 
             /** Represents a Certificate. */
-            class Certificate implements ICertificate {
+            class Certificate {
 
                 /**
                  * Constructs a new Certificate.
@@ -16591,23 +16660,23 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.StoredSubject.ICertificate);
 
                 /** Certificate serial. */
-                public serial: string;
+                serial: string;
 
                 /** Certificate expiresMs. */
-                public expiresMs: number;
+                expiresMs: number;
 
                 /** Certificate issuedMs. */
-                public issuedMs: number;
+                issuedMs: number;
 
                 /** Certificate issuer. */
-                public issuer: string;
+                issuer: string;
 
                 /**
                  * Creates a new Certificate instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Certificate instance
                  */
-                public static create(properties?: mokv.v1.StoredSubject.ICertificate): mokv.v1.StoredSubject.Certificate;
+                static create(properties?: mokv.v1.StoredSubject.ICertificate): mokv.v1.StoredSubject.Certificate;
 
                 /**
                  * Encodes the specified Certificate message. Does not implicitly {@link mokv.v1.StoredSubject.Certificate.verify|verify} messages.
@@ -16615,7 +16684,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.StoredSubject.ICertificate, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Certificate message from the specified reader or buffer.
@@ -16625,7 +16694,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Certificate;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StoredSubject.Certificate;
             }
         }
 
@@ -16679,7 +16748,7 @@ export namespace mokv {
         }
 
         /** Represents a ForwardedCall. */
-        class ForwardedCall implements IForwardedCall {
+        class ForwardedCall {
 
             /**
              * Constructs a new ForwardedCall.
@@ -16688,56 +16757,56 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IForwardedCall);
 
             /** ForwardedCall id. */
-            public id: number;
+            id: number;
 
             /** ForwardedCall method. */
-            public method: string;
+            method: string;
 
             /** ForwardedCall user. */
-            public user: string;
+            user: string;
 
             /** ForwardedCall peer. */
-            public peer: string;
+            peer: string;
 
             /** ForwardedCall certificateSerial. */
-            public certificateSerial: string;
+            certificateSerial: string;
 
             /** ForwardedCall certificateSha256. */
-            public certificateSha256: string;
+            certificateSha256: string;
 
             /** ForwardedCall clusterId. */
-            public clusterId: string;
+            clusterId: string;
 
             /** ForwardedCall timeoutMs. */
-            public timeoutMs: number;
+            timeoutMs: number;
 
             /** ForwardedCall request. */
-            public request: Uint8Array;
+            request: Uint8Array;
 
             /** ForwardedCall tokenId. */
-            public tokenId: string;
+            tokenId: string;
 
             /** ForwardedCall tokenHash. */
-            public tokenHash: string;
+            tokenHash: string;
 
             /** ForwardedCall certificateValidFrom. */
-            public certificateValidFrom: string;
+            certificateValidFrom: string;
 
             /** ForwardedCall certificateValidTo. */
-            public certificateValidTo: string;
+            certificateValidTo: string;
 
             /** ForwardedCall program. */
-            public program: string;
+            program: string;
 
             /** ForwardedCall tokenNeedsSwitch. */
-            public tokenNeedsSwitch: boolean;
+            tokenNeedsSwitch: boolean;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ForwardedCall instance
              */
-            public static create(properties?: mokv.v1.IForwardedCall): mokv.v1.ForwardedCall;
+            static create(properties?: mokv.v1.IForwardedCall): mokv.v1.ForwardedCall;
 
             /**
              * Encodes the specified ForwardedCall message. Does not implicitly {@link mokv.v1.ForwardedCall.verify|verify} messages.
@@ -16745,7 +16814,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedCall, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IForwardedCall, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForwardedCall message from the specified reader or buffer.
@@ -16755,7 +16824,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedCall;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedCall;
         }
 
         /** Properties of a ForwardedAnswer. */
@@ -16778,7 +16847,7 @@ export namespace mokv {
         }
 
         /** Represents a ForwardedAnswer. */
-        class ForwardedAnswer implements IForwardedAnswer {
+        class ForwardedAnswer {
 
             /**
              * Constructs a new ForwardedAnswer.
@@ -16787,26 +16856,26 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IForwardedAnswer);
 
             /** ForwardedAnswer id. */
-            public id: number;
+            id: number;
 
             /** ForwardedAnswer code. */
-            public code: number;
+            code: number;
 
             /** ForwardedAnswer details. */
-            public details: string;
+            details: string;
 
             /** ForwardedAnswer trailers. */
-            public trailers: mokv.v1.ForwardedAnswer.ITrailer[];
+            trailers: mokv.v1.ForwardedAnswer.ITrailer[];
 
             /** ForwardedAnswer response. */
-            public response: Uint8Array;
+            response: Uint8Array;
 
             /**
              * Creates a new ForwardedAnswer instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ForwardedAnswer instance
              */
-            public static create(properties?: mokv.v1.IForwardedAnswer): mokv.v1.ForwardedAnswer;
+            static create(properties?: mokv.v1.IForwardedAnswer): mokv.v1.ForwardedAnswer;
 
             /**
              * Encodes the specified ForwardedAnswer message. Does not implicitly {@link mokv.v1.ForwardedAnswer.verify|verify} messages.
@@ -16814,7 +16883,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IForwardedAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IForwardedAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a ForwardedAnswer message from the specified reader or buffer.
@@ -16824,7 +16893,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedAnswer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedAnswer;
         }
 
         namespace ForwardedAnswer {
@@ -16840,7 +16909,7 @@ export namespace mokv {
             }
 
             /** Represents a Trailer. */
-            class Trailer implements ITrailer {
+            class Trailer {
 
                 /**
                  * Constructs a new Trailer.
@@ -16849,17 +16918,17 @@ export namespace mokv {
                 constructor(properties?: mokv.v1.ForwardedAnswer.ITrailer);
 
                 /** Trailer name. */
-                public name: string;
+                name: string;
 
                 /** Trailer value. */
-                public value: string;
+                value: string;
 
                 /**
                  * Creates a new Trailer instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns Trailer instance
                  */
-                public static create(properties?: mokv.v1.ForwardedAnswer.ITrailer): mokv.v1.ForwardedAnswer.Trailer;
+                static create(properties?: mokv.v1.ForwardedAnswer.ITrailer): mokv.v1.ForwardedAnswer.Trailer;
 
                 /**
                  * Encodes the specified Trailer message. Does not implicitly {@link mokv.v1.ForwardedAnswer.Trailer.verify|verify} messages.
@@ -16867,7 +16936,7 @@ export namespace mokv {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: mokv.v1.ForwardedAnswer.ITrailer, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a Trailer message from the specified reader or buffer.
@@ -16877,7 +16946,7 @@ export namespace mokv {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedAnswer.Trailer;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForwardedAnswer.Trailer;
             }
         }
 
@@ -16892,7 +16961,7 @@ export namespace mokv {
         }
 
         /** Represents a CommitKeysRequest. */
-        class CommitKeysRequest implements ICommitKeysRequest {
+        class CommitKeysRequest {
 
             /**
              * Constructs a new CommitKeysRequest.
@@ -16901,17 +16970,17 @@ export namespace mokv {
             constructor(properties?: mokv.v1.ICommitKeysRequest);
 
             /** CommitKeysRequest baseVersion. */
-            public baseVersion: number;
+            baseVersion: number;
 
             /** CommitKeysRequest fingerprints. */
-            public fingerprints: string[];
+            fingerprints: string[];
 
             /**
              * Creates a new CommitKeysRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns CommitKeysRequest instance
              */
-            public static create(properties?: mokv.v1.ICommitKeysRequest): mokv.v1.CommitKeysRequest;
+            static create(properties?: mokv.v1.ICommitKeysRequest): mokv.v1.CommitKeysRequest;
 
             /**
              * Encodes the specified CommitKeysRequest message. Does not implicitly {@link mokv.v1.CommitKeysRequest.verify|verify} messages.
@@ -16919,7 +16988,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommitKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICommitKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CommitKeysRequest message from the specified reader or buffer.
@@ -16929,7 +16998,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysRequest;
         }
 
         /** Properties of a CommitKeysResponse. */
@@ -16937,7 +17006,7 @@ export namespace mokv {
         }
 
         /** Represents a CommitKeysResponse. */
-        class CommitKeysResponse implements ICommitKeysResponse {
+        class CommitKeysResponse {
 
             /**
              * Constructs a new CommitKeysResponse.
@@ -16950,7 +17019,7 @@ export namespace mokv {
              * @param [properties] Properties to set
              * @returns CommitKeysResponse instance
              */
-            public static create(properties?: mokv.v1.ICommitKeysResponse): mokv.v1.CommitKeysResponse;
+            static create(properties?: mokv.v1.ICommitKeysResponse): mokv.v1.CommitKeysResponse;
 
             /**
              * Encodes the specified CommitKeysResponse message. Does not implicitly {@link mokv.v1.CommitKeysResponse.verify|verify} messages.
@@ -16958,7 +17027,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.ICommitKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.ICommitKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a CommitKeysResponse message from the specified reader or buffer.
@@ -16968,7 +17037,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.CommitKeysResponse;
         }
 
         /** Properties of a FetchKeysRequest. */
@@ -16988,7 +17057,7 @@ export namespace mokv {
         }
 
         /** Represents a FetchKeysRequest. */
-        class FetchKeysRequest implements IFetchKeysRequest {
+        class FetchKeysRequest {
 
             /**
              * Constructs a new FetchKeysRequest.
@@ -16997,23 +17066,23 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IFetchKeysRequest);
 
             /** FetchKeysRequest member. */
-            public member: string;
+            member: string;
 
             /** FetchKeysRequest fingerprints. */
-            public fingerprints: string[];
+            fingerprints: string[];
 
             /** FetchKeysRequest signature. */
-            public signature: Uint8Array;
+            signature: Uint8Array;
 
             /** FetchKeysRequest installedVersion. */
-            public installedVersion: number;
+            installedVersion: number;
 
             /**
              * Creates a new FetchKeysRequest instance using the specified properties.
              * @param [properties] Properties to set
              * @returns FetchKeysRequest instance
              */
-            public static create(properties?: mokv.v1.IFetchKeysRequest): mokv.v1.FetchKeysRequest;
+            static create(properties?: mokv.v1.IFetchKeysRequest): mokv.v1.FetchKeysRequest;
 
             /**
              * Encodes the specified FetchKeysRequest message. Does not implicitly {@link mokv.v1.FetchKeysRequest.verify|verify} messages.
@@ -17021,7 +17090,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFetchKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IFetchKeysRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a FetchKeysRequest message from the specified reader or buffer.
@@ -17031,7 +17100,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysRequest;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysRequest;
         }
 
         /** Properties of a FetchKeysResponse. */
@@ -17042,7 +17111,7 @@ export namespace mokv {
         }
 
         /** Represents a FetchKeysResponse. */
-        class FetchKeysResponse implements IFetchKeysResponse {
+        class FetchKeysResponse {
 
             /**
              * Constructs a new FetchKeysResponse.
@@ -17051,14 +17120,14 @@ export namespace mokv {
             constructor(properties?: mokv.v1.IFetchKeysResponse);
 
             /** FetchKeysResponse keys. */
-            public keys: Uint8Array[];
+            keys: Uint8Array[];
 
             /**
              * Creates a new FetchKeysResponse instance using the specified properties.
              * @param [properties] Properties to set
              * @returns FetchKeysResponse instance
              */
-            public static create(properties?: mokv.v1.IFetchKeysResponse): mokv.v1.FetchKeysResponse;
+            static create(properties?: mokv.v1.IFetchKeysResponse): mokv.v1.FetchKeysResponse;
 
             /**
              * Encodes the specified FetchKeysResponse message. Does not implicitly {@link mokv.v1.FetchKeysResponse.verify|verify} messages.
@@ -17066,7 +17135,7 @@ export namespace mokv {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: mokv.v1.IFetchKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: mokv.v1.IFetchKeysResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a FetchKeysResponse message from the specified reader or buffer.
@@ -17076,7 +17145,7 @@ export namespace mokv {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysResponse;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FetchKeysResponse;
         }
     }
 }
@@ -17098,7 +17167,7 @@ export namespace grpc {
             }
 
             /** Represents a HealthCheckRequest. */
-            class HealthCheckRequest implements IHealthCheckRequest {
+            class HealthCheckRequest {
 
                 /**
                  * Constructs a new HealthCheckRequest.
@@ -17107,14 +17176,14 @@ export namespace grpc {
                 constructor(properties?: grpc.health.v1.IHealthCheckRequest);
 
                 /** HealthCheckRequest service. */
-                public service: string;
+                service: string;
 
                 /**
                  * Creates a new HealthCheckRequest instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns HealthCheckRequest instance
                  */
-                public static create(properties?: grpc.health.v1.IHealthCheckRequest): grpc.health.v1.HealthCheckRequest;
+                static create(properties?: grpc.health.v1.IHealthCheckRequest): grpc.health.v1.HealthCheckRequest;
 
                 /**
                  * Encodes the specified HealthCheckRequest message. Does not implicitly {@link grpc.health.v1.HealthCheckRequest.verify|verify} messages.
@@ -17122,7 +17191,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.health.v1.IHealthCheckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a HealthCheckRequest message from the specified reader or buffer.
@@ -17132,7 +17201,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckRequest;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckRequest;
             }
 
             /** Properties of a HealthCheckResponse. */
@@ -17143,7 +17212,7 @@ export namespace grpc {
             }
 
             /** Represents a HealthCheckResponse. */
-            class HealthCheckResponse implements IHealthCheckResponse {
+            class HealthCheckResponse {
 
                 /**
                  * Constructs a new HealthCheckResponse.
@@ -17152,14 +17221,14 @@ export namespace grpc {
                 constructor(properties?: grpc.health.v1.IHealthCheckResponse);
 
                 /** HealthCheckResponse status. */
-                public status: grpc.health.v1.HealthCheckResponse.ServingStatus;
+                status: grpc.health.v1.HealthCheckResponse.ServingStatus;
 
                 /**
                  * Creates a new HealthCheckResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns HealthCheckResponse instance
                  */
-                public static create(properties?: grpc.health.v1.IHealthCheckResponse): grpc.health.v1.HealthCheckResponse;
+                static create(properties?: grpc.health.v1.IHealthCheckResponse): grpc.health.v1.HealthCheckResponse;
 
                 /**
                  * Encodes the specified HealthCheckResponse message. Does not implicitly {@link grpc.health.v1.HealthCheckResponse.verify|verify} messages.
@@ -17167,7 +17236,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.health.v1.IHealthCheckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a HealthCheckResponse message from the specified reader or buffer.
@@ -17177,16 +17246,24 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckResponse;
             }
 
             namespace HealthCheckResponse {
 
                 /** ServingStatus enum. */
                 enum ServingStatus {
+
+                    /** UNKNOWN value */
                     UNKNOWN = 0,
+
+                    /** SERVING value */
                     SERVING = 1,
+
+                    /** NOT_SERVING value */
                     NOT_SERVING = 2,
+
+                    /** SERVICE_UNKNOWN value */
                     SERVICE_UNKNOWN = 3
                 }
             }
@@ -17219,10 +17296,13 @@ export namespace grpc {
 
                 /** ServerReflectionRequest listServices */
                 listServices?: (string|null);
+
+                /** ServerReflectionRequest messageRequest */
+                messageRequest?: ("fileByFilename"|"fileContainingSymbol"|"fileContainingExtension"|"allExtensionNumbersOfType"|"listServices");
             }
 
             /** Represents a ServerReflectionRequest. */
-            class ServerReflectionRequest implements IServerReflectionRequest {
+            class ServerReflectionRequest {
 
                 /**
                  * Constructs a new ServerReflectionRequest.
@@ -17231,32 +17311,32 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IServerReflectionRequest);
 
                 /** ServerReflectionRequest host. */
-                public host: string;
+                host: string;
 
                 /** ServerReflectionRequest fileByFilename. */
-                public fileByFilename?: (string|null);
+                fileByFilename?: (string|null);
 
                 /** ServerReflectionRequest fileContainingSymbol. */
-                public fileContainingSymbol?: (string|null);
+                fileContainingSymbol?: (string|null);
 
                 /** ServerReflectionRequest fileContainingExtension. */
-                public fileContainingExtension?: (grpc.reflection.v1.IExtensionRequest|null);
+                fileContainingExtension?: (grpc.reflection.v1.IExtensionRequest|null);
 
                 /** ServerReflectionRequest allExtensionNumbersOfType. */
-                public allExtensionNumbersOfType?: (string|null);
+                allExtensionNumbersOfType?: (string|null);
 
                 /** ServerReflectionRequest listServices. */
-                public listServices?: (string|null);
+                listServices?: (string|null);
 
                 /** ServerReflectionRequest messageRequest. */
-                public messageRequest?: ("fileByFilename"|"fileContainingSymbol"|"fileContainingExtension"|"allExtensionNumbersOfType"|"listServices");
+                messageRequest?: ("fileByFilename"|"fileContainingSymbol"|"fileContainingExtension"|"allExtensionNumbersOfType"|"listServices");
 
                 /**
                  * Creates a new ServerReflectionRequest instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ServerReflectionRequest instance
                  */
-                public static create(properties?: grpc.reflection.v1.IServerReflectionRequest): grpc.reflection.v1.ServerReflectionRequest;
+                static create(properties?: grpc.reflection.v1.IServerReflectionRequest): grpc.reflection.v1.ServerReflectionRequest;
 
                 /**
                  * Encodes the specified ServerReflectionRequest message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionRequest.verify|verify} messages.
@@ -17264,7 +17344,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IServerReflectionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServerReflectionRequest message from the specified reader or buffer.
@@ -17274,7 +17354,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionRequest;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionRequest;
             }
 
             /** Properties of an ExtensionRequest. */
@@ -17288,7 +17368,7 @@ export namespace grpc {
             }
 
             /** Represents an ExtensionRequest. */
-            class ExtensionRequest implements IExtensionRequest {
+            class ExtensionRequest {
 
                 /**
                  * Constructs a new ExtensionRequest.
@@ -17297,17 +17377,17 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IExtensionRequest);
 
                 /** ExtensionRequest containingType. */
-                public containingType: string;
+                containingType: string;
 
                 /** ExtensionRequest extensionNumber. */
-                public extensionNumber: number;
+                extensionNumber: number;
 
                 /**
                  * Creates a new ExtensionRequest instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ExtensionRequest instance
                  */
-                public static create(properties?: grpc.reflection.v1.IExtensionRequest): grpc.reflection.v1.ExtensionRequest;
+                static create(properties?: grpc.reflection.v1.IExtensionRequest): grpc.reflection.v1.ExtensionRequest;
 
                 /**
                  * Encodes the specified ExtensionRequest message. Does not implicitly {@link grpc.reflection.v1.ExtensionRequest.verify|verify} messages.
@@ -17315,7 +17395,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IExtensionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ExtensionRequest message from the specified reader or buffer.
@@ -17325,7 +17405,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionRequest;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionRequest;
             }
 
             /** Properties of a ServerReflectionResponse. */
@@ -17348,10 +17428,13 @@ export namespace grpc {
 
                 /** ServerReflectionResponse errorResponse */
                 errorResponse?: (grpc.reflection.v1.IErrorResponse|null);
+
+                /** ServerReflectionResponse messageResponse */
+                messageResponse?: ("fileDescriptorResponse"|"allExtensionNumbersResponse"|"listServicesResponse"|"errorResponse");
             }
 
             /** Represents a ServerReflectionResponse. */
-            class ServerReflectionResponse implements IServerReflectionResponse {
+            class ServerReflectionResponse {
 
                 /**
                  * Constructs a new ServerReflectionResponse.
@@ -17360,32 +17443,32 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IServerReflectionResponse);
 
                 /** ServerReflectionResponse validHost. */
-                public validHost: string;
+                validHost: string;
 
                 /** ServerReflectionResponse originalRequest. */
-                public originalRequest?: (grpc.reflection.v1.IServerReflectionRequest|null);
+                originalRequest?: (grpc.reflection.v1.IServerReflectionRequest|null);
 
                 /** ServerReflectionResponse fileDescriptorResponse. */
-                public fileDescriptorResponse?: (grpc.reflection.v1.IFileDescriptorResponse|null);
+                fileDescriptorResponse?: (grpc.reflection.v1.IFileDescriptorResponse|null);
 
                 /** ServerReflectionResponse allExtensionNumbersResponse. */
-                public allExtensionNumbersResponse?: (grpc.reflection.v1.IExtensionNumberResponse|null);
+                allExtensionNumbersResponse?: (grpc.reflection.v1.IExtensionNumberResponse|null);
 
                 /** ServerReflectionResponse listServicesResponse. */
-                public listServicesResponse?: (grpc.reflection.v1.IListServiceResponse|null);
+                listServicesResponse?: (grpc.reflection.v1.IListServiceResponse|null);
 
                 /** ServerReflectionResponse errorResponse. */
-                public errorResponse?: (grpc.reflection.v1.IErrorResponse|null);
+                errorResponse?: (grpc.reflection.v1.IErrorResponse|null);
 
                 /** ServerReflectionResponse messageResponse. */
-                public messageResponse?: ("fileDescriptorResponse"|"allExtensionNumbersResponse"|"listServicesResponse"|"errorResponse");
+                messageResponse?: ("fileDescriptorResponse"|"allExtensionNumbersResponse"|"listServicesResponse"|"errorResponse");
 
                 /**
                  * Creates a new ServerReflectionResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ServerReflectionResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IServerReflectionResponse): grpc.reflection.v1.ServerReflectionResponse;
+                static create(properties?: grpc.reflection.v1.IServerReflectionResponse): grpc.reflection.v1.ServerReflectionResponse;
 
                 /**
                  * Encodes the specified ServerReflectionResponse message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionResponse.verify|verify} messages.
@@ -17393,7 +17476,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IServerReflectionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServerReflectionResponse message from the specified reader or buffer.
@@ -17403,7 +17486,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionResponse;
             }
 
             /** Properties of a FileDescriptorResponse. */
@@ -17414,7 +17497,7 @@ export namespace grpc {
             }
 
             /** Represents a FileDescriptorResponse. */
-            class FileDescriptorResponse implements IFileDescriptorResponse {
+            class FileDescriptorResponse {
 
                 /**
                  * Constructs a new FileDescriptorResponse.
@@ -17423,14 +17506,14 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IFileDescriptorResponse);
 
                 /** FileDescriptorResponse fileDescriptorProto. */
-                public fileDescriptorProto: Uint8Array[];
+                fileDescriptorProto: Uint8Array[];
 
                 /**
                  * Creates a new FileDescriptorResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns FileDescriptorResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IFileDescriptorResponse): grpc.reflection.v1.FileDescriptorResponse;
+                static create(properties?: grpc.reflection.v1.IFileDescriptorResponse): grpc.reflection.v1.FileDescriptorResponse;
 
                 /**
                  * Encodes the specified FileDescriptorResponse message. Does not implicitly {@link grpc.reflection.v1.FileDescriptorResponse.verify|verify} messages.
@@ -17438,7 +17521,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IFileDescriptorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a FileDescriptorResponse message from the specified reader or buffer.
@@ -17448,7 +17531,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.FileDescriptorResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.FileDescriptorResponse;
             }
 
             /** Properties of an ExtensionNumberResponse. */
@@ -17462,7 +17545,7 @@ export namespace grpc {
             }
 
             /** Represents an ExtensionNumberResponse. */
-            class ExtensionNumberResponse implements IExtensionNumberResponse {
+            class ExtensionNumberResponse {
 
                 /**
                  * Constructs a new ExtensionNumberResponse.
@@ -17471,17 +17554,17 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IExtensionNumberResponse);
 
                 /** ExtensionNumberResponse baseTypeName. */
-                public baseTypeName: string;
+                baseTypeName: string;
 
                 /** ExtensionNumberResponse extensionNumber. */
-                public extensionNumber: number[];
+                extensionNumber: number[];
 
                 /**
                  * Creates a new ExtensionNumberResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ExtensionNumberResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IExtensionNumberResponse): grpc.reflection.v1.ExtensionNumberResponse;
+                static create(properties?: grpc.reflection.v1.IExtensionNumberResponse): grpc.reflection.v1.ExtensionNumberResponse;
 
                 /**
                  * Encodes the specified ExtensionNumberResponse message. Does not implicitly {@link grpc.reflection.v1.ExtensionNumberResponse.verify|verify} messages.
@@ -17489,7 +17572,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IExtensionNumberResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ExtensionNumberResponse message from the specified reader or buffer.
@@ -17499,7 +17582,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionNumberResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionNumberResponse;
             }
 
             /** Properties of a ListServiceResponse. */
@@ -17510,7 +17593,7 @@ export namespace grpc {
             }
 
             /** Represents a ListServiceResponse. */
-            class ListServiceResponse implements IListServiceResponse {
+            class ListServiceResponse {
 
                 /**
                  * Constructs a new ListServiceResponse.
@@ -17519,14 +17602,14 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IListServiceResponse);
 
                 /** ListServiceResponse service. */
-                public service: grpc.reflection.v1.IServiceResponse[];
+                service: grpc.reflection.v1.IServiceResponse[];
 
                 /**
                  * Creates a new ListServiceResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ListServiceResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IListServiceResponse): grpc.reflection.v1.ListServiceResponse;
+                static create(properties?: grpc.reflection.v1.IListServiceResponse): grpc.reflection.v1.ListServiceResponse;
 
                 /**
                  * Encodes the specified ListServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ListServiceResponse.verify|verify} messages.
@@ -17534,7 +17617,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IListServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ListServiceResponse message from the specified reader or buffer.
@@ -17544,7 +17627,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ListServiceResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ListServiceResponse;
             }
 
             /** Properties of a ServiceResponse. */
@@ -17555,7 +17638,7 @@ export namespace grpc {
             }
 
             /** Represents a ServiceResponse. */
-            class ServiceResponse implements IServiceResponse {
+            class ServiceResponse {
 
                 /**
                  * Constructs a new ServiceResponse.
@@ -17564,14 +17647,14 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IServiceResponse);
 
                 /** ServiceResponse name. */
-                public name: string;
+                name: string;
 
                 /**
                  * Creates a new ServiceResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ServiceResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IServiceResponse): grpc.reflection.v1.ServiceResponse;
+                static create(properties?: grpc.reflection.v1.IServiceResponse): grpc.reflection.v1.ServiceResponse;
 
                 /**
                  * Encodes the specified ServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ServiceResponse.verify|verify} messages.
@@ -17579,7 +17662,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IServiceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes a ServiceResponse message from the specified reader or buffer.
@@ -17589,7 +17672,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServiceResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServiceResponse;
             }
 
             /** Properties of an ErrorResponse. */
@@ -17603,7 +17686,7 @@ export namespace grpc {
             }
 
             /** Represents an ErrorResponse. */
-            class ErrorResponse implements IErrorResponse {
+            class ErrorResponse {
 
                 /**
                  * Constructs a new ErrorResponse.
@@ -17612,17 +17695,17 @@ export namespace grpc {
                 constructor(properties?: grpc.reflection.v1.IErrorResponse);
 
                 /** ErrorResponse errorCode. */
-                public errorCode: number;
+                errorCode: number;
 
                 /** ErrorResponse errorMessage. */
-                public errorMessage: string;
+                errorMessage: string;
 
                 /**
                  * Creates a new ErrorResponse instance using the specified properties.
                  * @param [properties] Properties to set
                  * @returns ErrorResponse instance
                  */
-                public static create(properties?: grpc.reflection.v1.IErrorResponse): grpc.reflection.v1.ErrorResponse;
+                static create(properties?: grpc.reflection.v1.IErrorResponse): grpc.reflection.v1.ErrorResponse;
 
                 /**
                  * Encodes the specified ErrorResponse message. Does not implicitly {@link grpc.reflection.v1.ErrorResponse.verify|verify} messages.
@@ -17630,7 +17713,7 @@ export namespace grpc {
                  * @param [writer] Writer to encode to
                  * @returns Writer
                  */
-                public static encode(message: grpc.reflection.v1.IErrorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+                static encode(message: grpc.reflection.v1.IErrorResponse, writer?: $protobuf.Writer): $protobuf.Writer;
 
                 /**
                  * Decodes an ErrorResponse message from the specified reader or buffer.
@@ -17640,7 +17723,7 @@ export namespace grpc {
                  * @throws {Error} If the payload is not a reader or valid buffer
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
-                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ErrorResponse;
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ErrorResponse;
             }
         }
     }
@@ -17657,7 +17740,7 @@ export namespace google {
         }
 
         /** Represents an Empty. */
-        class Empty implements IEmpty {
+        class Empty {
 
             /**
              * Constructs a new Empty.
@@ -17670,7 +17753,7 @@ export namespace google {
              * @param [properties] Properties to set
              * @returns Empty instance
              */
-            public static create(properties?: google.protobuf.IEmpty): google.protobuf.Empty;
+            static create(properties?: google.protobuf.IEmpty): google.protobuf.Empty;
 
             /**
              * Encodes the specified Empty message. Does not implicitly {@link google.protobuf.Empty.verify|verify} messages.
@@ -17678,7 +17761,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IEmpty, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: google.protobuf.IEmpty, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Empty message from the specified reader or buffer.
@@ -17688,7 +17771,7 @@ export namespace google {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Empty;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Empty;
         }
 
         /** Properties of an Any. */
@@ -17702,7 +17785,7 @@ export namespace google {
         }
 
         /** Represents an Any. */
-        class Any implements IAny {
+        class Any {
 
             /**
              * Constructs a new Any.
@@ -17711,17 +17794,17 @@ export namespace google {
             constructor(properties?: google.protobuf.IAny);
 
             /** Any type_url. */
-            public type_url: string;
+            type_url: string;
 
             /** Any value. */
-            public value: Uint8Array;
+            value: Uint8Array;
 
             /**
              * Creates a new Any instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Any instance
              */
-            public static create(properties?: google.protobuf.IAny): google.protobuf.Any;
+            static create(properties?: google.protobuf.IAny): google.protobuf.Any;
 
             /**
              * Encodes the specified Any message. Does not implicitly {@link google.protobuf.Any.verify|verify} messages.
@@ -17729,7 +17812,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.protobuf.IAny, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: google.protobuf.IAny, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Any message from the specified reader or buffer.
@@ -17739,7 +17822,7 @@ export namespace google {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Any;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Any;
         }
     }
 
@@ -17760,7 +17843,7 @@ export namespace google {
         }
 
         /** Represents a Status. */
-        class Status implements IStatus {
+        class Status {
 
             /**
              * Constructs a new Status.
@@ -17769,20 +17852,20 @@ export namespace google {
             constructor(properties?: google.rpc.IStatus);
 
             /** Status code. */
-            public code: number;
+            code: number;
 
             /** Status message. */
-            public message: string;
+            message: string;
 
             /** Status details. */
-            public details: google.protobuf.IAny[];
+            details: google.protobuf.IAny[];
 
             /**
              * Creates a new Status instance using the specified properties.
              * @param [properties] Properties to set
              * @returns Status instance
              */
-            public static create(properties?: google.rpc.IStatus): google.rpc.Status;
+            static create(properties?: google.rpc.IStatus): google.rpc.Status;
 
             /**
              * Encodes the specified Status message. Does not implicitly {@link google.rpc.Status.verify|verify} messages.
@@ -17790,7 +17873,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: google.rpc.IStatus, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes a Status message from the specified reader or buffer.
@@ -17800,7 +17883,7 @@ export namespace google {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.Status;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.Status;
         }
 
         /** Properties of an ErrorInfo. */
@@ -17817,7 +17900,7 @@ export namespace google {
         }
 
         /** Represents an ErrorInfo. */
-        class ErrorInfo implements IErrorInfo {
+        class ErrorInfo {
 
             /**
              * Constructs a new ErrorInfo.
@@ -17826,20 +17909,20 @@ export namespace google {
             constructor(properties?: google.rpc.IErrorInfo);
 
             /** ErrorInfo reason. */
-            public reason: string;
+            reason: string;
 
             /** ErrorInfo domain. */
-            public domain: string;
+            domain: string;
 
             /** ErrorInfo metadata. */
-            public metadata: { [k: string]: string };
+            metadata: { [k: string]: string };
 
             /**
              * Creates a new ErrorInfo instance using the specified properties.
              * @param [properties] Properties to set
              * @returns ErrorInfo instance
              */
-            public static create(properties?: google.rpc.IErrorInfo): google.rpc.ErrorInfo;
+            static create(properties?: google.rpc.IErrorInfo): google.rpc.ErrorInfo;
 
             /**
              * Encodes the specified ErrorInfo message. Does not implicitly {@link google.rpc.ErrorInfo.verify|verify} messages.
@@ -17847,7 +17930,7 @@ export namespace google {
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            public static encode(message: google.rpc.IErrorInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: google.rpc.IErrorInfo, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an ErrorInfo message from the specified reader or buffer.
@@ -17857,7 +17940,7 @@ export namespace google {
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.ErrorInfo;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.ErrorInfo;
         }
     }
 }

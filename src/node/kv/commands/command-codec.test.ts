@@ -197,7 +197,7 @@ describe('malformed entries', () => {
     [
       'an unterminated length',
       '02ffffffffffff',
-      'malformed command: index out of range: 6 + 10 > 6',
+      'malformed command: index out of range: 6 + 1 > 6',
     ],
     ['a set without a key', '00', 'empty key'],
   ])('are rejected as a whole: %s', (_, bytes, reason) => {

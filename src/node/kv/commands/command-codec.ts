@@ -28,7 +28,6 @@ const formats = { set: 0, delete: 1, batch: 2 } as const;
 
 /** Protobuf tags of mokv.v1.Round. */
 const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18, aheadMs: 0x20 } as const;
-const batchFields = { timeMs: 1, command: 2, elapsedMs: 3, aheadMs: 4 } as const;
 
 /** An entry holds either a batch of commands or a single command. Go mökv nodes can read only the latter. */
 export type CommandFormat = 'batch' | 'single';
@@ -145,7 +144,7 @@ function mayChangeTrust(body: Buffer): boolean {
     while (reader.pos < reader.len) {
       const tag = reader.uint32();
       const { pos } = reader;
-      const isCommand = tag >>> 3 === batchFields.command && reader.uint32() > 0;
+      const isCommand = tag === batchTags.command && reader.uint32() > 0;
       if (isCommand && trustFields.includes(reader.uint32() >>> 3)) return true;
       reader.pos = pos;
       reader.skipType(tag & 7);
@@ -223,19 +222,19 @@ function decodeBatch(body: Buffer): LoggedBatch {
   let elapsedMs = 0;
   let aheadMs = 0;
   while (reader.pos < reader.len) {
-    const tag = reader.uint32();
-    switch (tag >>> 3) {
-      case batchFields.timeMs:
+    const tag = reader.tag();
+    switch (tag) {
+      case batchTags.timeMs:
         timeMs = Number(reader.uint64());
         break;
-      case batchFields.elapsedMs:
+      case batchTags.elapsedMs:
         elapsedMs = Number(reader.uint64());
         break;
-      case batchFields.aheadMs:
+      case batchTags.aheadMs:
         aheadMs = Number(reader.uint64());
         break;
-      case batchFields.command: {
-        const bytes = reader.uint32();
+      case batchTags.command: {
+        const bytes = reader.size();
         const end = reader.pos + bytes;
         const plainSet = end > body.length ? undefined : plainSets.read(reader.pos, end);
         if (plainSet !== undefined) reader.pos = end;
@@ -243,7 +242,7 @@ function decodeBatch(body: Buffer): LoggedBatch {
         break;
       }
       default:
-        reader.skipType(tag & 7);
+        reader.skipType(tag & 7, 0, tag >>> 3);
     }
   }
   if (aheadMs > 0) return { timeMs, elapsedMs, aheadMs, commands };

@@ -40,9 +40,25 @@ function isHeavy(request: Buffer): boolean {
 class BoundedReader extends StrictReader {
   #left: number = limits.readsMax;
 
-  override uint32(): number {
-    this.#left -= 1;
+  override tag(): number {
+    this.#count(1);
+    return super.tag();
+  }
+
+  override size(): number {
+    this.#count(1);
+    return super.size();
+  }
+
+  /** The only packed field of a request, the filters of an etcd watch. */
+  override int32s(earlier?: number[]): number[] {
+    const values = super.int32s(earlier);
+    this.#count(values.length);
+    return values;
+  }
+
+  #count(reads: number): void {
+    this.#left -= reads;
     if (this.#left < 0) throw new RangeError('too many fields');
-    return super.uint32();
   }
 }
