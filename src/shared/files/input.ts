@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util';
 import { MokvError } from '../errors.ts';
-import { decodeLines, detectEncoding, rejectEtcdDatabase, withLineFeeds } from '../formats/text.ts';
+import { decodeLines, encodingOf, rejectEtcdDatabase, withLineFeeds } from '../formats/text.ts';
 
 /** Maximum length of a document that is parsed in one piece. */
 export const documentCharsMax = 32 * 1024 * 1024;
@@ -47,7 +47,7 @@ export async function readChunks(input: Input, charsMax: number): Promise<Uint8A
   for await (const chunk of input.chunks) {
     const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
     if (decoder === undefined) rejectEtcdDatabase(bytes, { name, code: 'USAGE' });
-    decoder ??= new TextDecoder(detectEncoding(bytes));
+    decoder ??= new TextDecoder(encodingOf(bytes));
     chars += decoder.decode(bytes, { stream: true }).length;
     if (chars > charsMax)
       throw new MokvError('USAGE', `${name} is longer than ${charsMax} characters`);

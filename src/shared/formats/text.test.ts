@@ -9,9 +9,7 @@ const latin1 = (text: string) => Buffer.from(text, 'latin1');
 const encodings: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8': (text) => Buffer.from(text),
   'UTF-8 with a mark': (text) => Buffer.from(`\uFEFF${text}`),
-  'UTF-16LE': utf16,
   'UTF-16LE with a mark': (text) => utf16(`\uFEFF${text}`),
-  'UTF-16BE': (text) => utf16(text).swap16(),
   'UTF-16BE with a mark': (text) => utf16(`\uFEFF${text}`).swap16(),
 };
 
@@ -41,18 +39,18 @@ it('strips BOMs from concatenated files, and accepts very short files', () => {
   expect(['', 'a'].map((text) => decodeText(Buffer.from(text), 'f'))).toEqual(['', 'a']);
 });
 
+const nulBytes = 'the line contains NUL bytes, like UTF-32 or UTF-16 without a byte-order mark';
+
 it.each([
-  ['gzip', gzipSync('a'), 'f:1: the input is gzip-compressed'],
+  ['gzip', gzipSync('a'), 'f:1: the line is not valid UTF-8'],
   ['Latin-1', latin1('a\r\nb: café\n'), 'f:2: the line is not valid UTF-8'],
   ['truncated UTF-8', Buffer.from('a\né').subarray(0, -1), 'f:2: the line is not valid UTF-8'],
-  ['truncated UTF-16', utf16('a\n😀').subarray(0, -2), 'f:2: the line is not valid UTF-16'],
-  [
-    'UTF-16 after UTF-8',
-    Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]),
-    'f:2: the line contains NUL bytes and is not UTF-8 text',
-  ],
-  ['UTF-32', utf16('\uFEFF\0a\0b\0'), 'f:1: the line contains NUL bytes and is not UTF-16 text'],
-])('rejects %s with its line', (_, bytes, message) => {
+  ['truncated UTF-16', utf16('\uFEFFa\n😀').subarray(0, -2), 'f is not valid UTF-16'],
+  ['UTF-16LE without a mark', utf16('a: b\n'), `f:1: ${nulBytes}`],
+  ['UTF-16BE without a mark', utf16('a: b\n').swap16(), `f:1: ${nulBytes}`],
+  ['UTF-16 after UTF-8', Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]), `f:2: ${nulBytes}`],
+  ['UTF-32', utf16('\uFEFF\0a\0b\0'), `f:1: ${nulBytes}`],
+])('rejects %s, and names the encoding', (_, bytes, message) => {
   expect(() => decodeText(bytes, 'f')).toThrow(
     expect.objectContaining({ code: 'CONFIG', message }),
   );

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { type ErrorCode, MokvError } from '../errors.ts';
 
@@ -18,7 +19,7 @@ export interface TextSource {
 }
 
 /**
- * Decodes a config file in UTF-8 or UTF-16, with or without a BOM, and with any line endings.
+ * Decodes a config file in UTF-8, or in UTF-16 with a BOM, and with any line endings.
  * @throws CONFIG with the line number for invalid encoding.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
@@ -67,10 +68,10 @@ const wholeLines = /[^\r\n]*(?:\r?\n|\r(?!$))/gy;
 
 class LineDecoder {
   readonly #source: TextSource;
-  /** Holds the first input byte until the second arrives, because encoding detection needs two bytes. */
-  #head: Uint8Array = new Uint8Array(0);
-  /** `lenient` produces the text, with U+FFFD for invalid bytes. `strict` only detects whether there were any. */
-  #decoders: Readonly<Record<'lenient' | 'strict', TextDecoder>> | undefined;
+  /** The start of a character or BOM that may continue in the next chunk. */
+  #held: Uint8Array = new Uint8Array(0);
+  #decoder: TextDecoder | undefined;
+  /** Tells a U+FFFD that replaces invalid bytes from one that is in the input. */
   #hasInvalidBytes = false;
   #rest = '';
   #number = 1;
@@ -99,46 +100,37 @@ class LineDecoder {
   }
 
   #decode(chunk: Uint8Array, isLast: boolean): string {
-    let bytes = chunk;
-    if (this.#decoders === undefined) {
-      bytes = Buffer.concat([this.#head, chunk]);
-      if (bytes.length < 2 && !isLast) {
-        this.#head = bytes;
-        return '';
-      }
-      if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
-        throw this.#lineError(
-          'the input is gzip-compressed',
-          "decompress it with 'gunzip' or 'zcat'",
-        );
-      }
-      rejectEtcdDatabase(bytes, this.#source);
-      const encoding = detectEncoding(bytes);
-      const strict = new TextDecoder(encoding, { fatal: true });
-      this.#decoders = { lenient: new TextDecoder(encoding), strict };
+    const all = Buffer.concat([this.#held, chunk]);
+    const lead = all.subarray(-3).findLast((byte) => byte >= 0xc0);
+    const bytes = isLast || lead === undefined ? all : all.subarray(0, all.lastIndexOf(lead));
+    this.#held = all.subarray(bytes.length);
+    if (this.#decoder === undefined) {
+      if (bytes.length === 0) return '';
+      rejectEtcdDatabase(all, this.#source);
+      const encoding = encodingOf(all);
+      // Invalid UTF-8 is rejected line by line, because a comment may have it.
+      this.#decoder = new TextDecoder(encoding, { fatal: encoding !== 'utf-8' });
     }
+    this.#hasInvalidBytes ||= !this.#decoder.fatal && !isUtf8(bytes);
     try {
-      this.#decoders.strict.decode(bytes, { stream: !isLast });
-    } catch {
-      this.#hasInvalidBytes = true;
+      return this.#decoder.decode(bytes, { stream: !isLast });
+    } catch (cause) {
+      const { name, code } = this.#source;
+      throw new MokvError(code, `${name} is not valid UTF-16`, { hint: encodingHint, cause });
     }
-    return this.#decoders.lenient.decode(bytes, { stream: !isLast });
   }
 
   #checked(text: string): string {
     // Concatenated files can have a BOM at the start of any line.
     const line = text.startsWith('\uFEFF') && !this.#isWithinLine ? text.slice(1) : text;
-    const encoding = this.#decoders?.strict.encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
     const isInvalid = this.#hasInvalidBytes && line.includes('\uFFFD');
     if (isInvalid && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
-      throw this.#lineError(`the line is not valid ${encoding}`, encodingHint);
+      throw this.#lineError('the line is not valid UTF-8', encodingHint);
     }
-    // Detect a UTF-16 line in a UTF-8 file. Windows PowerShell's >> appends UTF-16 regardless of the file's encoding.
+    // UTF-16 without a BOM can be valid UTF-8. Windows PowerShell's >> appends it to a file of any encoding.
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
-      throw this.#lineError(
-        `the line contains NUL bytes and is not ${encoding} text`,
-        encodingHint,
-      );
+      const what = 'the line contains NUL bytes, like UTF-32 or UTF-16 without a byte-order mark';
+      throw this.#lineError(what, encodingHint);
     }
     this.#isWithinLine = !line.endsWith('\n') && !line.endsWith('\r');
     if (!this.#isWithinLine) this.#number += 1;
@@ -173,13 +165,10 @@ export function rejectEtcdDatabase(
 const encodingHint =
   "save the file as UTF-8; use 'file' to detect its encoding and 'iconv' to convert it";
 
-/**
- * Detects the encoding from the BOM or, failing that, from the NUL byte of a leading ASCII character (YAML 1.2 §5.2).
- */
-export function detectEncoding([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
-  return 'utf-8';
+/** Returns the encoding that the BOM names, or UTF-8. */
+export function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 /**

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
-import { detectEncoding } from '../../shared/formats/text.ts';
+import { encodingOf } from '../../shared/formats/text.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { FileContent } from './file-content.ts';
 
@@ -37,7 +37,7 @@ export async function readNamedOrYaml(
 
 /** Detects JSON and nested YAML. Almost any text is valid .properties syntax, so parsing cannot tell. */
 function isStructured(bytes: Buffer): boolean {
-  const lines = new TextDecoder(detectEncoding(bytes))
+  const lines = new TextDecoder(encodingOf(bytes))
     .decode(bytes.subarray(0, headBytes))
     .replaceAll('\r\n', '\n')
     .replaceAll(/^\s*#.*\n/gm, '')

@@ -2,11 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { parseLines } from 'dot-properties';
 import { malformedInputError } from '../../shared/failures.ts';
 import { type Input, readChunks, readText } from '../../shared/files/input.ts';
-import {
-  describeUnpairedSurrogate,
-  detectEncoding,
-  positionAt,
-} from '../../shared/formats/text.ts';
+import { describeUnpairedSurrogate, encodingOf, positionAt } from '../../shared/formats/text.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
@@ -29,7 +25,7 @@ export async function readProperties(
 ): Promise<void> {
   const bytes = Buffer.concat(await readChunks(input, limits.charsMax));
   // Fall back to ISO-8859-1, as Java resource bundles do.
-  const isLatin1 = detectEncoding(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
+  const isLatin1 = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
   const chunks = [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes];
   const text = await readText({ ...input, chunks });
