@@ -297,7 +297,6 @@ describe('arguments of the wrong type', () => {
   });
 });
 
-// Well-typed calls are covered by the programs in test/compat/released.
 describe('null', () => {
   it('is treated as an omitted bound or option', async () => {
     const client = context.client();

@@ -37,7 +37,7 @@ export interface ConfigKey<T = unknown> {
     | { readonly inCertDir: string };
   /** How help describes the default when the raw value is not self-explanatory. */
   readonly defaultHelp?: string;
-  /** The release that added the setting. Needed after 0.4.0, because earlier releases reject it in managed.yaml. */
+  /** Set for a setting that the previous release lacks, and would reject in managed.yaml after a rollback. */
   readonly since?: string;
   /** Help text. Must stand alone, because it is also a row in the configuration reference. */
   readonly help: string;

@@ -135,14 +135,12 @@ export const configKeys = {
     topic: 'cluster',
     rule: countRule(0, 100),
     default: '0',
-    since: '0.6.0',
     help: 'preference for this node as the leader; a voter with a higher value takes over once it has been healthy for 30s',
   },
   'hold-version': {
     topic: 'cluster',
     rule: switchRule,
     default: 'false',
-    since: '0.6.0',
     help:
       'keep the cluster version after an upgrade, so that all members can be rolled back; ' +
       'set it as a variable, which older releases ignore',
@@ -345,7 +343,6 @@ export const configKeys = {
     topic: 'backups',
     rule: countRule(0, 100_000),
     default: '0',
-    since: '0.6.0',
     help: 'also keep the first backup of each of this many days (UTC)',
   },
   'backup-command': {

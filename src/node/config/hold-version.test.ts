@@ -1,8 +1,8 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { releasedSamples } from '../../../test/support/processes/released-build.ts';
+import { parseList, readList } from '../../../test/support/released/list.ts';
 import { configKeyNames, configKeys } from './config-keys.ts';
 import type { ConfigInput } from './config-source.ts';
 import { loadConfig } from './load-config.ts';
@@ -19,15 +19,23 @@ async function load(env: ConfigInput['env'], flags: ConfigInput['flags'], rememb
   return { settings: loaded.config.managed?.settings, warnings: holdWarnings(loaded) };
 }
 
-it('knows each setting that the first release with managed.yaml rejects', async () => {
-  const list = await readFile(join(releasedSamples, '20fae4b/lists/configuration.txt'), 'utf8');
-  const known = new Set(list.match(/^[a-z-]+(?=: MOKV_)/gm));
+/** Treats leader-priority as a setting that the previous release lacks. */
+function pretendNewSetting(): void {
+  Object.assign(configKeys['leader-priority'], { since: '9.0.0' });
+  onTestFinished(() => void Reflect.deleteProperty(configKeys['leader-priority'], 'since'));
+}
+
+it('knows each setting that the previous release rejects', () => {
+  const known = new Set(
+    parseList(readList()).map((fact) => /^\[configuration\] (.*): MOKV_/.exec(fact)?.[1]),
+  );
   expect(configKeyNames.filter((key) => 'since' in configKeys[key])).toEqual(
     configKeyNames.filter((key) => !known.has(key)),
   );
 });
 
 it('remembers a new setting only without the hold', async () => {
+  pretendNewSetting();
   const flags = { 'leader-priority': '5', 'verify-every': '5m' };
   expect(await load({}, flags)).toMatchObject({ settings: flags, warnings: [] });
   const { settings, warnings } = await load(hold, flags);
@@ -36,11 +44,12 @@ it('remembers a new setting only without the hold', async () => {
 });
 
 it('updates a new setting that was remembered before the hold, and warns about it', async () => {
+  pretendNewSetting();
   expect(await load(hold, { 'leader-priority': '7' }, 'leader-priority: 5\n')).toMatchObject({
     settings: { 'leader-priority': '7' },
     warnings: [
       expect.stringContaining(
-        'managed.yaml has leader-priority, which releases before 0.6.0 reject',
+        'managed.yaml has leader-priority, which releases before 9.0.0 reject',
       ),
     ],
   });

@@ -2,16 +2,10 @@ import { type ErrorCode, MokvError } from '../errors.ts';
 import { version as thisRelease } from '../version.ts';
 import { clusterVersions } from './cluster-identity.ts';
 
-/** The highest cluster version that each release supports, oldest first. */
-const releases: readonly (readonly [release: string, versionMax: number])[] = [
-  ['0.1.0', 1],
-  ['0.2.0', 5],
-  ['0.3.0', 9],
-  ['0.4.0', 12],
-  ['0.5.0', 14],
-];
+/** The releases that a cluster can go back to from this one, oldest first, with their highest cluster versions. */
+const releases: readonly (readonly [release: string, versionMax: number])[] = [['0.6.0', 14]];
 
-/** Returns the oldest release that can run a cluster of this version. */
+/** Returns the oldest supported release that can run a cluster of this version. */
 export function oldestReleaseFor(version: number = clusterVersions.first): string {
   return releases.find(([, versionMax]) => version <= versionMax)?.[0] ?? thisRelease;
 }

@@ -1,16 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import {
-  releasedCommits,
-  releasedSamples,
-} from '../../../test/support/processes/released-build.ts';
+import { releasedSamples } from '../../../test/support/processes/released-build.ts';
 import type { ClusterEvent, WireEvent } from './cluster-event.ts';
 import { decodeEvent, encodeEvent } from './event-codec.ts';
 import { formatEvent } from './format-event.ts';
 
-it('decodes the events of every release, and encodes them as it did', () => {
-  for (const wire of releasedCommits.flatMap(recordedBy)) {
+it('decodes the recorded events of releases, and encodes them as it did', () => {
+  for (const wire of globSync('*/events.ndjson', { cwd: releasedSamples })
+    .map(dirname)
+    .flatMap(recordedBy)) {
     const event = decodeEvent(wire) ?? expect.unreachable(wire.text);
     const encoded = encodeEvent(event);
     expect(encoded).toMatchObject(wire);

@@ -45,7 +45,7 @@ describe('member remove', () => {
       cluster.server.status = { ...cluster.server.status, ...versions };
       cluster.server.answers.removeMember = () => ({});
       const { exit, stderr } = await mokv(`member remove n3 ${flag}`);
-      expect([exit, stderr.includes('never go back to mokv 0.4.0')]).toEqual([0, warns]);
+      expect([exit, stderr.includes('never go back to mokv 0.6.0')]).toEqual([0, warns]);
     },
   );
 
