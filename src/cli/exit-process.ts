@@ -17,21 +17,16 @@ export function exitProcess(exitCode: number): never {
 
 /**
  * Exits without waiting for the thread pool. Node.js has no `_exit`, so this uses `process.execve` to become a process
- * that exits immediately with `exitCode`. Returns if execve is unavailable, as it is before Node.js 22.15.
+ * that exits immediately with `exitCode`.
  */
 export function exitWithoutThreads(exitCode: number): void {
-  const program = ownProgram();
+  // /proc/self/exe is the running binary, even if an upgrade has replaced the file.
+  const program = ['/proc/self/exe', process.execPath].find((path) => existsSync(path));
   if (program === undefined || process.platform === 'win32') return;
-  if (!('execve' in process) || typeof process.execve !== 'function') return;
   // A normal exit restores blocking mode, without which the next command on the same pipe would fail with EAGAIN.
   for (const stream of [process.stdin, process.stdout, process.stderr])
     (stream as { _handle?: { setBlocking?(isOn: boolean): void } })._handle?.setBlocking?.(true);
   // The single executable ignores Node.js flags and reads the exit code from argv[0] (src/cli/bundle/executable.ts).
   const words = [`mokv-exit-${exitCode}`, '--eval', `process.exit(${exitCode})`];
-  process.execve(program, words, childEnvironment({ NODE_OPTIONS: '' }));
-}
-
-/** Prefers /proc/self/exe, which is the running binary even if an upgrade has replaced the file. */
-export function ownProgram(): string | undefined {
-  return ['/proc/self/exe', process.execPath].find((path) => existsSync(path));
+  process.execve?.(program, words, childEnvironment({ NODE_OPTIONS: '' }));
 }

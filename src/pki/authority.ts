@@ -2,7 +2,6 @@ import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:cry
 import { anyServerName } from '../shared/cluster/names.ts';
 import { MokvError } from '../shared/errors.ts';
 import { type PemSource, parseKeyPair } from '../shared/formats/pem.ts';
-import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import {
   nodeIdOfPeerUri,
   peerUri,
@@ -109,7 +108,7 @@ export async function loadAuthority(
     keyId: keyId ?? (await keyIdOf(publicKey)),
     // Extractable, because CRLs are signed with a KeyObject made from this key.
     key: await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, true, ['sign']),
-    notAfter: notAfterOf(certificate),
+    notAfter: certificate.validToDate,
     certificate,
   };
 }

@@ -1,5 +1,4 @@
 import type { X509Certificate } from 'node:crypto';
-import { notAfterOf } from '../shared/net/certificate-validity.ts';
 
 /** Finds the certificate's issuer. If several renewals of the CA match, returns the one that expires last. */
 export function issuerOf(
@@ -54,5 +53,5 @@ export function lastToExpire(
 }
 
 function byExpiry(a: X509Certificate, b: X509Certificate): number {
-  return notAfterOf(a).getTime() - notAfterOf(b).getTime();
+  return a.validToDate.getTime() - b.validToDate.getTime();
 }

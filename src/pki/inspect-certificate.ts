@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { readPemFile } from '../shared/files/small-file.ts';
 import { parseCertificates } from '../shared/formats/pem.ts';
-import { notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
 
 /** Reads the certificates of a PEM file. Rejects with CONFIG if it has none. */
@@ -49,9 +48,9 @@ export function inspectCertificate(certificate: X509Certificate, now: Date): Cer
     issuer: (certificate.issuer ?? '').replaceAll('\n', ', '),
     names,
     purposes,
-    notBefore: notBeforeOf(certificate),
-    notAfter: notAfterOf(certificate),
-    daysLeft: Math.floor((notAfterOf(certificate).getTime() - now.getTime()) / dayMs),
+    notBefore: certificate.validFromDate,
+    notAfter: certificate.validToDate,
+    daysLeft: Math.floor((certificate.validToDate.getTime() - now.getTime()) / dayMs),
     fingerprint: certificate.fingerprint256,
     serial: certificate.serialNumber,
   };

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { rethrowFileError } from '../shared/files/file-error.ts';
 import { isPrivateKey } from '../shared/formats/pem.ts';
-import { isDue, notAfterOf, notBeforeOf } from '../shared/net/certificate-validity.ts';
+import { isDue } from '../shared/net/certificate-validity.ts';
 import { issueCertificate, type LoadedAuthority, withoutBackdating } from './authority.ts';
 import { findCertificateForKey, readRotation } from './ca-directory.ts';
 import { issuerOf } from './certificate-chain.ts';
@@ -64,7 +64,7 @@ export async function renewCertificates(request: RenewalRequest): Promise<Renewa
     renewals.push(
       state === 'due'
         ? { path, state: 'renewed', notAfter: await renew(candidate, authority, request) }
-        : { path, state, notAfter: notAfterOf(certificate) },
+        : { path, state, notAfter: certificate.validToDate },
     );
   }
   return renewals;
@@ -81,7 +81,7 @@ async function renew(
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
   await writeCertificateAndKey(locationOf(path), pair, 'replace');
   const [renewed] = await readChain(path);
-  return notAfterOf(renewed);
+  return renewed.validToDate;
 }
 
 /**
@@ -90,7 +90,7 @@ async function renew(
  */
 function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | undefined): number {
   if (certificate.validTo === issuer?.validTo) return builtInProfiles.server.validityMs;
-  const spanMs = notAfterOf(certificate).getTime() - notBeforeOf(certificate).getTime();
+  const spanMs = certificate.validToDate.getTime() - certificate.validFromDate.getTime();
   return withoutBackdating(spanMs);
 }
 
@@ -132,7 +132,7 @@ async function stateOf(
   const { key } = certificatePaths(locationOf(path));
   if ((await isPresent(key)) && (await findCertificateForKey([certificate], key)) === undefined)
     return 'due';
-  if (notAfterOf(certificate) >= notAfterOf(signer)) return 'ends with its CA';
+  if (certificate.validToDate >= signer.validToDate) return 'ends with its CA';
   return isDue(certificate, now) ? 'due' : 'not due';
 }
 

@@ -1,6 +1,5 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { authorityId } from '../shared/cluster/rotation-steps.ts';
-import { notAfterOf } from '../shared/net/certificate-validity.ts';
 import { type LoadedAuthority, signIdentity } from './authority.ts';
 import { builtInProfiles } from './profiles.ts';
 
@@ -35,7 +34,7 @@ export async function signUserCertificate(
     serial: certificate.serialNumber,
     issuer: authorityId(authority.certificate.fingerprint256),
     issuedMs: now.getTime(),
-    expiresMs: notAfterOf(certificate).getTime(),
+    expiresMs: certificate.validToDate.getTime(),
   };
   return { pem, record };
 }

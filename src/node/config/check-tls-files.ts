@@ -11,12 +11,7 @@ import {
 import { anyServerName } from '../../shared/cluster/names.ts';
 import { MokvError, withHint } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
-import {
-  expiresSoon,
-  notAfterOf,
-  notBeforeOf,
-  validityOf,
-} from '../../shared/net/certificate-validity.ts';
+import { expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
 import { isLoopback } from '../../shared/net/host-port.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
@@ -84,10 +79,10 @@ export function findTrustError(content: TlsContent, now: Date): string | undefin
   if (trustedChain.length === 0)
     return `${files.certFile} was not issued by any CA in ${files.caFile}`;
   const invalid = [firstExpiring, ...trustedChain].find(
-    (one) => one.ca && (now < notBeforeOf(one) || now > notAfterOf(one)),
+    (one) => one.ca && (now < one.validFromDate || now > one.validToDate),
   );
   if (invalid === undefined) return undefined;
-  const span = `${notBeforeOf(invalid).toISOString()} to ${notAfterOf(invalid).toISOString()}`;
+  const span = `${invalid.validFromDate.toISOString()} to ${invalid.validToDate.toISOString()}`;
   return `${files.certFile} was issued by CA ${quoted(invalid.subject)}, which is only valid from ${span}`;
 }
 
@@ -101,7 +96,7 @@ function certificateWarnings(content: TlsContent, now: Date): string[] {
   return [
     ...(defect === undefined ? [] : [defect]),
     ...expiring.map(
-      ({ what, certificate }) => `${what} expires on ${notAfterOf(certificate).toISOString()}`,
+      ({ what, certificate }) => `${what} expires on ${certificate.validToDate.toISOString()}`,
     ),
   ];
 }
@@ -140,7 +135,7 @@ function validateKeyPair(
 ): Pair {
   const facts = inspectCertificate(certificate, now);
   const pair = { path: files.certFile, keyPath: files.keyFile, certificate, facts };
-  checkValidityPeriod(pair, notBeforeOf(authority), now);
+  checkValidityPeriod(pair, authority.validFromDate, now);
   checkPurpose(pair, purpose);
   return pair;
 }

@@ -1,6 +1,5 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
-import { versionWithoutTlsLeak } from '../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
@@ -380,10 +379,6 @@ function logMemory(config: NodeConfig, log: Logger): void {
   const store = formatBytes(computeStoreBudget(config.memory, config.stateLimits).bytes);
   log.info({ memory: formatBytes(bytes), source, store }, 'memory budget');
   for (const reason of memoryWarnings(config)) log.warn({ reason }, 'the memory may not be enough');
-  const fixed = config.security && versionWithoutTlsLeak(process.version);
-  if (fixed === undefined) return;
-  const facts = { nodejs: process.version, fix: `install Node.js ${fixed} or later` };
-  log.warn(facts, 'this Node.js version leaks memory with each TLS connection');
 }
 
 function createMembership(

@@ -1,5 +1,4 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { notAfterOf } from '../../shared/net/certificate-validity.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { noTrust, type Trust } from '../kv/trust.ts';
 import type { Backups } from '../maintenance/backup/backups.ts';
@@ -192,7 +191,7 @@ function observeNode(
   const state = stateMetrics({
     node,
     certificateExpiryMs:
-      certificates && (() => notAfterOf(certificates.server.content.firstExpiring).getTime()),
+      certificates && (() => certificates.server.content.firstExpiring.validToDate.getTime()),
     crlExpiryMs: revocations && (() => revocations.nextMs),
     rulesDigest: () => authorization.activeRules.digest,
   });

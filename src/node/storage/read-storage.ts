@@ -1,4 +1,4 @@
-import { access, constants, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
+import { access, constants, mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError } from '../../shared/files/file-error.ts';
@@ -104,30 +104,17 @@ async function copyDatabase(log: string, copy: string): Promise<void> {
 
 /**
  * Tests for LevelDB's fcntl lock without write access. Node.js has no fcntl, but SQLite takes a read lock to query a
- * file, and accepts an empty one. Before Node.js 22.13 there is only /proc/locks, which omits other containers.
+ * file, and accepts an empty one.
  */
 async function isLocked(path: string): Promise<boolean> {
-  const sqlite = process.getBuiltinModule('node:sqlite') as Sqlite | undefined;
-  if (sqlite === undefined) {
-    const { dev, ino } = await stat(path, { bigint: true });
-    const numbers = [(dev >> 8n) & 0xfffn, (dev & 0xffn) | ((dev >> 12n) & 0xfff00n)];
-    const device = numbers.map((number) => number.toString(16).padStart(2, '0')).join(':');
-    return (await readFile('/proc/locks', 'latin1').catch(() => '')).includes(` ${device}:${ino} `);
-  }
   // Unlike SQLite's error, this one names the file and the cause.
   await access(path, constants.R_OK).catch(rethrowFileError('read', path));
-  const database = new sqlite.DatabaseSync(path, { readOnly: true });
+  const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
+  using database = new DatabaseSync(path, { readOnly: true });
   try {
     database.exec('PRAGMA schema_version');
     return false;
   } catch (error) {
     return messageOf(error) === 'database is locked';
-  } finally {
-    database.close();
   }
-}
-
-/** Declared here because the types of Node.js 20 lack it. */
-interface Sqlite {
-  DatabaseSync: new (path: string, options: object) => { exec(sql: string): void; close(): void };
 }

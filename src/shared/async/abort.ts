@@ -93,8 +93,8 @@ function notify(listeners: Listeners): void {
 }
 
 /**
- * A controller that also aborts with any of its parents, until it is disposed. Replaces `AbortSignal.any`, which on
- * Node 20 adds to its parents for good, and loses a timeout signal to garbage collection.
+ * A controller that also aborts with any of its parents, until it is disposed. Replaces `AbortSignal.any`, which leaks
+ * each listener that is left on it.
  */
 export class LinkedAbortController implements Disposable {
   readonly #controller = new AbortController();

@@ -74,37 +74,21 @@ export function withoutJsonComments(text: string): string {
 /**
  * Like JSON.parse, but lets the caller preserve numbers that may lose precision as doubles. `convert` receives the
  * source text of each such number and returns a replacement value, or undefined to keep the double. Identical literals
- * share one replacement. A JSON.parse reviver cannot do this, because it receives no source text on Node 20.
+ * share one replacement.
  */
 export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
-  const parsed: unknown = JSON.parse(text);
-  const numbers = new Map<unknown, unknown>();
-  let requoted = '';
-  let copied = 0;
-  for (const scanner = new JsonScanner(text, /["\d-]/g); scanner.next();) {
-    if (!scanner.extend(/[\d.eE+-]+/y)) continue;
-    const { token } = scanner;
-    // Convert only literals with an exponent or at least 16 characters, because a double preserves up to 15 digits.
-    const exact = /.{16}|e/i.test(token) ? convert(token) : undefined;
-    if (exact === undefined) continue;
-    numbers.set(token, exact);
-    requoted += `${text.slice(copied, scanner.start)}"${token}"`;
-    copied = scanner.end;
-  }
-  // Walks both parse results in parallel and substitutes the converted numbers. `source` has the same shape as `value`,
-  // but holds each converted number's original text as a string.
-  const merge = (value: unknown, source: unknown): unknown => {
-    if (typeof value === 'number') return numbers.get(source) ?? value;
-    if (isContainer(value) && isContainer(source))
-      for (const name of Object.keys(value)) value[name] = merge(value[name], source[name]);
-    return value;
-  };
-  return numbers.size === 0 ? parsed : merge(parsed, JSON.parse(requoted + text.slice(copied)));
+  // A reviver doubles the time to parse, so use it only if needed.
+  if (!longNumber.test(text)) return JSON.parse(text);
+  const converted = new Map<string, unknown>();
+  return JSON.parse(text, (_name, value, { source = '' }: { source?: string } = {}) =>
+    typeof value === 'number' && longNumber.test(source)
+      ? (converted.getOrInsertComputed(source, convert) ?? value)
+      : value,
+  );
 }
 
-function isContainer(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
-}
+/** Matches a number with an exponent or more than 15 digits, which is all that a double preserves. */
+const longNumber = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+e)/i;
 
 export function isJson(text: string): boolean {
   return tryParseJson(text) !== undefined;

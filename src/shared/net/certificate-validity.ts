@@ -19,19 +19,9 @@ export interface Validity {
 
 export function validityOf(certificate: X509Certificate): Validity {
   return {
-    validFromMs: notBeforeOf(certificate).getTime(),
-    expiryMs: notAfterOf(certificate).getTime(),
+    validFromMs: certificate.validFromDate.getTime(),
+    expiryMs: certificate.validToDate.getTime(),
   };
-}
-
-/** Parses the certificate's start date, since Node 20 has no `validFromDate`. */
-export function notBeforeOf({ validFrom }: X509Certificate): Date {
-  return new Date(validFrom);
-}
-
-/** Parses the certificate's expiry date, since Node 20 has no `validToDate`. */
-export function notAfterOf({ validTo }: X509Certificate): Date {
-  return new Date(validTo);
 }
 
 /** Whether a certificate or token is in its last 14 days or the last fifth of its lifetime, whichever is shorter. */

@@ -1,15 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
 import { parseExactJson } from '../../shared/formats/json.ts';
 import { WrappedValue } from './data-variable.ts';
 import { wrapFilters, wrapValue } from './wrap-liquid.ts';
 
-/**
- * Node 20 has no `JSON.rawJSON`, so numbers too precise for a double are serialized as strings with this prefix and
- * unquoted afterward.
- */
-const marker = randomUUID();
-const markedNumber = new RegExp(`"${marker}([^"]+)"`, 'g');
 const integer = /^-?\d+$/;
 const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus round times'.split(
   ' ',
@@ -21,10 +14,6 @@ const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus
  */
 export function registerJsonFilters(liquid: Liquid): void {
   liquid.registerFilter('parse_json', (text: unknown) => parseValue(`${text}`));
-  wrapFilters(liquid, ['json', 'jsonify', 'inspect'], (run) => {
-    const json = run();
-    return typeof json === 'string' ? json.replace(markedNumber, '$1') : json;
-  });
   // Convert to numbers first, because arithmetic filters ignore the exponent in a string.
   wrapFilters(liquid, arithmetic, (run, operands) =>
     run(operands.map((operand) => (operand instanceof ExactNumber ? Number(operand) : operand))),
@@ -97,8 +86,8 @@ class ExactNumber extends WrappedValue {
     return this.#text;
   }
 
-  override toJSON(): string {
-    return marker + this.#text;
+  override toJSON(): unknown {
+    return JSON.rawJSON(this.#text);
   }
 
   [Symbol.toPrimitive](hint: string): string | number | bigint {

@@ -13,8 +13,6 @@ import {
 } from '../../support/processes/mokv-process.ts';
 
 const hasMounts = canMount();
-/** Only these versions can exit while a thread is blocked, and see a lock that another container holds. */
-const isRecentNode = 'execve' in process;
 let home: string;
 let node: NodeProcess;
 
@@ -68,7 +66,7 @@ it('names TMPDIR if an editor has nowhere to work', async () => {
   expect(stderr).toContain('hint: set TMPDIR');
 });
 
-it.runIf(isRecentNode)('exits on a signal while it waits for a pipe', async () => {
+it('exits on a signal while it waits for a pipe', async () => {
   const pipe = join(home, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const command = new CommandProcess(['snapshot', 'verify', pipe], { HOME: home });
@@ -103,7 +101,7 @@ describe.runIf(hasMounts)('on other file systems', () => {
   });
 
   it('detects the running node through a read-only mount', async () => {
-    const container = isRecentNode ? [...ownMounts, '-pf', '--mount-proc'] : ownMounts;
+    const container = [...ownMounts, '-pf', '--mount-proc'];
     const { stderr } = await shell(`${readOnly}; mokv data info --data-dir mount`, container);
     expect(stderr).toContain('is in use by a running node');
   });

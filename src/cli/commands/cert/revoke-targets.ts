@@ -5,7 +5,6 @@ import { readChain } from '../../../pki/inspect-certificate.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { normalizeSerial, parseSerial } from '../../../shared/formats/serial-number.ts';
-import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
@@ -86,6 +85,6 @@ async function readPredecessor(word: string, present: X509Certificate): Promise<
   const path = `${word}.old`;
   if (!(await isPresent(path))) return [];
   const chain = await readChain(path);
-  const isInUse = chain[0].subject === present.subject && notAfterOf(chain[0]) > new Date();
+  const isInUse = chain[0].subject === present.subject && chain[0].validToDate > new Date();
   return isInUse ? [{ ...toTarget(path, chain), isImplied: true }] : [];
 }

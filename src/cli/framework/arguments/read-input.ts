@@ -17,6 +17,7 @@ import {
   rethrowTemporaryError,
 } from '../../../shared/files/temporary-directory.ts';
 import { decodeText } from '../../../shared/formats/text.ts';
+import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { checkText } from '../../../shared/keys/check-key.ts';
 import { limits as storeLimits } from '../../../shared/keys/size-limits.ts';
 import { argument } from './flags.ts';
@@ -187,24 +188,11 @@ async function collect(stream: Readable, signal: AbortSignal): Promise<Buffer> {
 }
 
 function decodeBase64(bytes: Buffer): Buffer {
-  const compact = decodeOrReplace(bytes).replace(/\s/g, '');
-  if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(compact)) {
-    return Buffer.from(compact, 'base64');
-  }
-  throw new MokvError('USAGE', 'the value is not valid Base64', {
-    hint: 'omit --base64 for plain text',
-  });
-}
-
-/**
- * Decodes Base64 input bytes to a string. If they are not valid text, returns U+FFFD, which the caller then rejects as
- * invalid Base64.
- */
-function decodeOrReplace(bytes: Buffer): string {
   try {
-    return decodeText(bytes, 'the value');
-  } catch {
-    return '\uFFFD';
+    return bufferOf(Uint8Array.fromBase64(decodeText(bytes, 'the value')));
+  } catch (cause) {
+    const hint = 'omit --base64 for plain text';
+    throw new MokvError('USAGE', 'the value is not valid Base64', { hint, cause });
   }
 }
 

@@ -13,7 +13,6 @@ import { checkNodeName, invitationName, isNodeName } from '../../../shared/clust
 import { isRotating } from '../../../shared/cluster/rotation-steps.ts';
 import { heldVersionError } from '../../../shared/cluster/version-hold.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ClusterRotation, Invitation } from '../../kv/trust.ts';
@@ -85,7 +84,7 @@ export class InvitationService {
       serial: certificate.serialNumber,
       creator: call.user,
       createdMs,
-      expiresMs: notAfterOf(certificate).getTime(),
+      expiresMs: certificate.validToDate.getTime(),
       replaces,
       usedBy: '',
       usedMs: 0,

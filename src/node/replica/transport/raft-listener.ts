@@ -4,7 +4,6 @@ import type { Duplex } from 'node:stream';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { messageOf } from '../../../shared/errors.ts';
 import { describeVerifyError } from '../../../shared/net/certificate-validity.ts';
-import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import { withoutResumption } from '../../runtime/tls-protocol.ts';
@@ -163,7 +162,7 @@ export class RaftListener {
       socket.destroy();
       return;
     }
-    const certificate = peerCertificateOf(socket);
+    const certificate = socket.getPeerX509Certificate();
     const refusal = findRejectionReason(socket, certificate, security);
     if (certificate === undefined || refusal !== undefined) {
       socket.destroy();

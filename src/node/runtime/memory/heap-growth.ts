@@ -52,12 +52,8 @@ const limits = {
   pollMsMax: 100,
 } as const;
 
-const v8Version = Number.parseFloat(process.versions.v8);
-/**
- * V8 13.6 to 14.6 (Node.js 24 to 26) count buffers toward the heap limit only if a flag is set. Earlier versions never
- * count them, and later ones are assumed to always count them.
- */
-const hasAccountingFlag = v8Version >= 13.6 && v8Version <= 14.6;
+/** V8 14.6 (Node.js 26) counts buffers toward the heap limit only with a flag. Later versions are assumed to always. */
+const hasAccountingFlag = Number.parseFloat(process.versions.v8) <= 14.6;
 
 /**
  * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
@@ -133,5 +129,5 @@ function growthBytes({ all }: UsedBytes, { garbageBytes }: MemoryBudget): number
 }
 
 function countsBuffers({ all }: UsedBytes, { heapBytes }: MemoryBudget): boolean {
-  return hasAccountingFlag ? all < limits.countedHeapsMax * heapBytes : v8Version > 13.6;
+  return !hasAccountingFlag || all < limits.countedHeapsMax * heapBytes;
 }

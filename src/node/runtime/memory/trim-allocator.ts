@@ -1,22 +1,14 @@
-/** The subset of `node:sqlite` used here. The Node 20 typings do not include it. */
-interface Sqlite {
-  readonly DatabaseSync: new (
-    path: string,
-    options: { readonly allowExtension: boolean },
-  ) => Disposable & { loadExtension(path: string, entryPoint?: string): void };
-}
-
 /**
  * Makes glibc return free pages inside its heap to the kernel. By default it releases only the top of the heap, so the
  * holes left by freed small keys would stay resident while being too small to reuse for large values.
  *
  * Node has no binding for `malloc_trim`, but `node:sqlite` can call any function in a shared library as an extension
  * entry point (docs/internals/private-apis.md). SQLite passes a pointer as the `pad` argument (the space to leave at
- * the top of the heap), so the padding is huge, which is harmless. Does nothing on Node 20, or with another C library.
+ * the top of the heap), so the padding is huge, which is harmless. Does nothing with another C library.
  */
 export function trimAllocator(): void {
   try {
-    const { DatabaseSync } = process.getBuiltinModule('node:sqlite') as Sqlite;
+    const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
     using database = new DatabaseSync(':memory:', { allowExtension: true });
     database.loadExtension('libc.so.6', 'malloc_trim');
   } catch {

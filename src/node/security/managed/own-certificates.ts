@@ -13,12 +13,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
 import { parseKeyPair } from '../../../shared/formats/pem.ts';
-import {
-  commonNameOf,
-  isDue,
-  notAfterOf,
-  notBeforeOf,
-} from '../../../shared/net/certificate-validity.ts';
+import { commonNameOf, isDue } from '../../../shared/net/certificate-validity.ts';
 import { earlyAuthorityHint } from '../../config/check-tls-files.ts';
 import { splitList } from '../../config/check-value.ts';
 import { isRemembering, type ManagedFile, updateManagedFile } from '../../config/managed-file.ts';
@@ -181,10 +176,10 @@ function findValidityReason(
 ): string | undefined {
   if (issuerOf(certificate, [signer]) === undefined) return 'the CA was rotated';
   if (base === 'root-client' && isRevoked?.(certificate)) return 'it was revoked';
-  if (now < notBeforeOf(certificate)) return 'it is not valid yet';
-  if (now > notAfterOf(certificate)) return 'it has expired';
+  if (now < certificate.validFromDate) return 'it is not valid yet';
+  if (now > certificate.validToDate) return 'it has expired';
   // A new certificate cannot outlive the CA either.
-  const isCapped = notAfterOf(certificate) >= notAfterOf(signer);
+  const isCapped = certificate.validToDate >= signer.validToDate;
   return isDue(certificate, now) && !isCapped
     ? 'it is in the last third of its lifetime'
     : undefined;
@@ -224,7 +219,7 @@ async function isInCrl(certificate: X509Certificate, directory: string): Promise
 
 /** A clock outside the CA's validity is probably wrong, and must not replace working certificates. */
 function requireValidSigner(signer: X509Certificate, { managed, now }: RenewalInput): void {
-  const [from, until] = [notBeforeOf(signer), notAfterOf(signer)];
+  const [from, until] = [signer.validFromDate, signer.validToDate];
   if (now >= from && now < until) return;
   const span = `${from.toISOString()} to ${until.toISOString()}`;
   throw new MokvError(

@@ -4,8 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TLSSocket } from 'node:tls';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import type { TLSSocket } from 'node:tls';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { issued } from '../../../../test/support/issued-certificate.ts';
 import { until } from '../../../../test/support/poll.ts';
@@ -161,20 +161,10 @@ it("accepts cert-manager's files: RSA in PKCS #1, and an intermediate CA after t
   expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=company']);
 });
 
-it.each([
-  [process.version, 'in order', 1],
-  [process.version, 'out of order', 1],
-  ['v20.19.0', 'in order', 0],
-  ['v20.19.0', 'out of order', 1],
-])(
-  'closes a client connection when an intermediate CA expires (Node %s, %s)',
-  async (version, order, leakyCalls) => {
+it.each(['in order', 'out of order'])(
+  'closes a client connection when an intermediate CA expires (%s)',
+  async (order) => {
     vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
-    const versionSpy = vi.spyOn(process, 'version', 'get').mockReturnValue(version);
-    const leaky = vi.spyOn(TLSSocket.prototype, 'getPeerX509Certificate');
-    onTestFinished(() => {
-      for (const spy of [versionSpy, leaky]) spy.mockRestore();
-    });
     const company = await issued('company');
     const office = await issued('office', company, { isCa: true, days: 1 });
     const team = await issued('team', office, { isCa: true });
@@ -186,7 +176,6 @@ it.each([
     const identity = { cert: bob.pem + chain, key: bob.keyPem, rejectUnauthorized: false };
     const session = connect(url, identity);
     await once(session, 'remoteSettings');
-    expect(leaky).toHaveBeenCalledTimes(leakyCalls);
     vi.setSystemTime(inDays(1));
     vi.advanceTimersByTime(10_000);
     session.destroy();

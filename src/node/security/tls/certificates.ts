@@ -4,7 +4,7 @@ import { firstToExpire } from '../../../pki/certificate-chain.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { buildCaBundle } from '../../../shared/net/ca-bundle.ts';
-import { expiresSoon, notAfterOf, validityOf } from '../../../shared/net/certificate-validity.ts';
+import { expiresSoon, validityOf } from '../../../shared/net/certificate-validity.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { checkPeerFiles, checkServerFiles, findTrustError } from '../../config/check-tls-files.ts';
@@ -223,7 +223,7 @@ export class WatchedCertificate {
    */
   #remind(certificate: X509Certificate, nowMs: number): void {
     const { subject } = certificate;
-    const notAfter = notAfterOf(certificate);
+    const notAfter = certificate.validToDate;
     const { log } = this.#options;
     const isExpired = nowMs > notAfter.getTime();
     const hasJustExpired = isExpired && this.#remindedMs <= notAfter.getTime();

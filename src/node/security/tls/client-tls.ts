@@ -1,12 +1,7 @@
-import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { isSameAuthority, issuerChain } from '../../../pki/certificate-chain.ts';
 import { nodeIdOfCertificate } from '../../../pki/certificate-names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parsePem } from '../../../shared/formats/pem.ts';
-import { notAfterOf } from '../../../shared/net/certificate-validity.ts';
-import { sentCertificates } from '../../../shared/net/peer-certificates.ts';
-import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { TlsContent } from '../../config/read-tls-files.ts';
 import { nameInCertificate } from '../../server/access/authentication.ts';
 import { RejectedCredential } from '../../server/access/rejected-credential.ts';
@@ -30,8 +25,7 @@ export function startTlsGrpcServer(
     ...served,
     credentials: credentialsWithChain(certificate.content),
     checkCertificate: (socket, presented) => {
-      const intermediates = intermediatesOf(socket, presented, certificate.content.authorities);
-      certificate.follow(socket, presented.certificate, intermediates);
+      certificate.follow(socket, presented.certificate, presented.intermediates);
       return (
         peerCertificateError(nodeIdOfCertificate(presented.certificate)) ??
         revokedCertificateError(socket, presented, revocations)
@@ -40,25 +34,6 @@ export function startTlsGrpcServer(
   });
   certificate.onChange(() => grpc.replaceCredentials(credentialsWithChain(certificate.content)));
   return grpc;
-}
-
-/**
- * Returns the CAs whose expiry must close a verified connection. If those at hand don't lead to a trusted CA, some are
- * missing, and getting them is worth a leak.
- */
-function intermediatesOf(
-  socket: TLSSocket,
-  { certificate, intermediates, mayBePartial }: ClientChain,
-  authorities: readonly X509Certificate[],
-): readonly X509Certificate[] {
-  if (!mayBePartial) return intermediates;
-  const valid = [...authorities, ...intermediates].filter(
-    (one) => notAfterOf(one).getTime() > unixTimeMs(),
-  );
-  const isComplete = issuerChain(certificate, valid).some((issuer) =>
-    authorities.some((one) => isSameAuthority(one, issuer)),
-  );
-  return isComplete ? intermediates : sentCertificates(socket).slice(1);
 }
 
 /**

@@ -6,11 +6,7 @@ import {
   issuerChain,
   issuerOf,
 } from '../../../pki/certificate-chain.ts';
-import {
-  commonNameOf,
-  displayNameOf,
-  notAfterOf,
-} from '../../../shared/net/certificate-validity.ts';
+import { commonNameOf, displayNameOf } from '../../../shared/net/certificate-validity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { retireConnection } from '../../runtime/retired-connection.ts';
 
@@ -112,10 +108,10 @@ function expiryOf(
 ): Pick<OpenConnection, 'ending' | 'retireAtMs'> {
   // Ignore CAs that had already expired at handshake time, since TLS must have used another chain.
   const valid = [...authorities, ...intermediates].filter(
-    (one) => notAfterOf(one).getTime() > openedMs,
+    (one) => one.validToDate.getTime() > openedMs,
   );
   const ending = firstToExpire([certificate, ...issuerChain(certificate, valid)]) ?? certificate;
-  const expiryMs = notAfterOf(ending).getTime();
+  const expiryMs = ending.validToDate.getTime();
   const earlyMs = expiryMs - limits.graceMs;
   // Don't drain a connection early if it was opened just before the certificate expires. The client evidently has no
   // renewed certificate, and would only reconnect with the same one.
@@ -128,7 +124,7 @@ function reasonToClose(
   nowMs: number,
 ): string | undefined {
   if (nowMs >= retireAtMs) {
-    return `the certificate of ${displayNameOf(ending)} expires on ${notAfterOf(ending).toISOString()}`;
+    return `the certificate of ${displayNameOf(ending)} expires on ${ending.validToDate.toISOString()}`;
   }
   if (authorities === before) return undefined;
   const isStillTrusted = (old: X509Certificate) =>

@@ -9,7 +9,6 @@ import {
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { lacksRoot } from '../../../shared/net/ca-bundle.ts';
 import { displayNameOf } from '../../../shared/net/certificate-validity.ts';
-import { peerCertificateOf } from '../../../shared/net/peer-certificates.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { readCaCertificates } from '../../config/read-tls-files.ts';
@@ -165,7 +164,7 @@ export class Revocations {
    */
   checkConnection(
     socket: TLSSocket,
-    certificate: X509Certificate | undefined = peerCertificateOf(socket),
+    certificate: X509Certificate | undefined = socket.getPeerX509Certificate(),
   ): string | undefined {
     if (certificate === undefined) return 'no certificate was presented';
     const chain = this.#buildChain(certificate, this.#authorities);

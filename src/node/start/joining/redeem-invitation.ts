@@ -9,7 +9,6 @@ import { createCredentials } from '../../../client/connection/credentials.ts';
 import { toCallError, toReadError } from '../../../client/routing/call-errors.ts';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
-import { notAfterOf, notBeforeOf } from '../../../shared/net/certificate-validity.ts';
 import { formatHostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 
@@ -30,7 +29,7 @@ const retryableCodes: readonly ErrorCode[] = [
 
 /** Explains an invitation that is outside its validity period, which TLS would reject without giving a reason. */
 export function checkValidity({ certificate }: InvitationToken, now: Date): void {
-  const [from, to] = [notBeforeOf(certificate), notAfterOf(certificate)];
+  const [from, to] = [certificate.validFromDate, certificate.validToDate];
   const clock = `this machine's clock reads ${now.toISOString()}`;
   if (now >= to) {
     throw new MokvError('CONFIG', `the invitation expired at ${to.toISOString()}, and ${clock}`, {

@@ -14,7 +14,6 @@ import { replaceFiles } from '../../../../shared/files/replace-files.ts';
 import { isStdout, isStream, writeStream } from '../../../../shared/files/stream-file.ts';
 import { parseCertificates } from '../../../../shared/formats/pem.ts';
 import { invariant } from '../../../../shared/invariant.ts';
-import { notAfterOf } from '../../../../shared/net/certificate-validity.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
 import { shellWord } from '../../../../shared/text/shell-word.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
@@ -170,7 +169,7 @@ async function issueCertificate(
     subject,
     warnings,
     secrets: { ca: bundle, cert: certificate, key },
-    summary: `a certificate that ${expiryText(notAfterOf(new X509Certificate(certificate)).getTime())}`,
+    summary: `a certificate that ${expiryText(new X509Certificate(certificate).validToDate.getTime())}`,
   };
 }
 

@@ -1,10 +1,5 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
-import {
-  isLeakAvoidable,
-  linkedCertificates,
-  sentCertificates,
-} from '../../../../shared/net/peer-certificates.ts';
 
 const limits = {
   cacheSizeMax: 64,
@@ -16,8 +11,6 @@ export interface ClientChain {
   readonly fields: PeerCertificate;
   /** The certificate's issuers, in any order. */
   readonly intermediates: readonly X509Certificate[];
-  /** Whether `intermediates` may lack a CA that the client sent (see `linkedCertificates`). */
-  readonly mayBePartial: boolean;
 }
 
 /**
@@ -26,21 +19,20 @@ export interface ClientChain {
  */
 export class ClientChainCache {
   readonly #recent = new Map<string, ClientChain>();
-  readonly #avoidsLeak = isLeakAvoidable(process.version);
 
   /** Returns the client's chain, or undefined if it sent none. */
   of(socket: TLSSocket): ClientChain | undefined {
-    const chain = this.#avoidsLeak ? linkedCertificates(socket) : sentCertificates(socket);
+    const chain: X509Certificate[] = [];
+    for (let one = socket.getPeerX509Certificate(); one; one = one.issuerCertificate)
+      chain.push(one);
     const name = chain.map(({ fingerprint256 }) => fingerprint256).join();
     const known = this.#recent.get(name);
     if (known !== undefined) return known;
-    const [certificate, ...intermediates] = chain.map((one) =>
-      one instanceof X509Certificate ? one : new X509Certificate(one.raw),
-    );
+    const [certificate, ...intermediates] = chain;
     if (certificate === undefined) return undefined;
     if (this.#recent.size >= limits.cacheSizeMax) this.#recent.clear();
     const fields = socket.getPeerCertificate();
-    const presented = { certificate, intermediates, fields, mayBePartial: this.#avoidsLeak };
+    const presented = { certificate, intermediates, fields };
     this.#recent.set(name, presented);
     return presented;
   }
