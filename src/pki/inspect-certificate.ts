@@ -90,7 +90,7 @@ function kindOf(
 }
 
 function commonNamesOf(certificate: X509Certificate): readonly string[] {
-  // Load node:tls first to work around a Node.js 24 bug. toLegacyObject() loads some TLS internals, and if that happens
+  // Load node:tls first to work around a Node.js bug. toLegacyObject() loads some TLS internals, and if that happens
   // before node:tls is loaded, tls.createSecureContext is missing for the rest of the process.
   process.getBuiltinModule('node:tls');
   // Typed as a string, but an array if the subject has several common names.

@@ -19,8 +19,7 @@ export function searchPattern(
   charset: Charset,
   syntax: 'literal' | 'wildcards' = 'literal',
 ): RegExp | undefined {
-  const literal = (part: string): string =>
-    printable(part, charset).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const literal = (part: string): string => RegExp.escape(printable(part, charset));
   // For a wildcard search, highlight only the last `*`-separated part. Translating `*` to `.*` would cause
   // heavy regex backtracking on long names.
   const last = text.split('*').findLast((part) => part !== '') ?? '';

@@ -142,7 +142,7 @@ function inLibrary(kind: string, activity: Omit<Activity, 'start'>): Activity {
     ...activity,
     start: async (lab, stack) => {
       const source = readFileSync(join(import.meta.dirname, 'library-program.ts'), 'utf8');
-      const { code } = transformSync(source, { loader: 'ts', target: 'node20' });
+      const { code } = transformSync(source, { loader: 'ts' });
       const program = stack.use(new Client(lab, ['--input-type=module', '--eval', code]));
       const send = (): Promise<void> => {
         program.type(`${kind} ${activity.count}\n`);

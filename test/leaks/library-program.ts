@@ -33,9 +33,8 @@ function getWithStub(client: Client): Promise<unknown> {
 
 const kinds: Readonly<Record<string, (id: number) => Promise<unknown>>> = {
   async calls(id) {
-    // A server combines its shutdown signal with each request's. On Node 20, that itself leaks on the former.
-    const longLived = process.version.startsWith('v20.') ? new AbortController().signal : signal;
-    const either = AbortSignal.any([longLived, new AbortController().signal]);
+    // A server combines its shutdown signal with each request's.
+    const either = AbortSignal.any([signal, new AbortController().signal]);
     const options = { signal: id % 2 === 0 ? either : signal };
     await kv.set(`flags/${id}`, 'on', options);
     await kv.get(`flags/${id}`, options);

@@ -1,5 +1,5 @@
 // Preloaded into a process under test. Answers each connection to the socket LEAK_PROBE with the process's usage after
-// garbage collection. Plain JavaScript, because it also runs on Node 20.
+// garbage collection.
 const { EventEmitter, getEventListeners } = require('node:events');
 const { readdirSync } = require('node:fs');
 const { Session } = require('node:inspector/promises');
@@ -79,7 +79,7 @@ function usedHeapBytes() {
   const spaces = v8.getHeapSpaceStatistics().filter((one) => !/code|trusted/.test(one.space_name));
   return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
 }
-// On Node 20, readings are up to 250 kB too high until this code has warmed up, which can hide a leak.
+// Readings can be too high until this code has warmed up, which can hide a leak.
 for (let count = 0; count < 100; count += 1) usedHeapBytes();
 
 async function measure() {

@@ -108,9 +108,7 @@ async function fetchPastEvents(
   cluster: ClusterClient,
   call: NodeCallOptions,
 ): Promise<ClusterEvent[]> {
-  const events: ClusterEvent[] = [];
-  for await (const event of cluster.events({}, call)) events.push(event);
-  return events;
+  return Array.fromAsync(cluster.events({}, call));
 }
 
 function selectEvents(run: Run<typeof flags>, past: readonly ClusterEvent[]): readonly Row[] {

@@ -116,7 +116,7 @@ export class Http2Session {
    * Opens a stream, which is queued if the session is still connecting. Returns undefined if the session is retired.
    */
   open(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
-    // Retire the session if it is already closed. Node.js 20 marks a session as closed before emitting 'close', which
+    // Retire the session if it is already closed. Node.js marks a session as closed before emitting 'close', which
     // only fires once the socket has closed.
     if (this.#session.destroyed || this.#session.closed) this.retire();
     if (this.state === 'retired') return undefined;

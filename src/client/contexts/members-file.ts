@@ -1,7 +1,8 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
+import { sha256Of } from '../../shared/sha256.ts';
 import { readContextText } from './context-file.ts';
 import type { SavedContext } from './parse-contexts.ts';
 
@@ -19,7 +20,7 @@ export const membersFilePattern = /^members-[0-9a-f]{16}\.json$/;
  * renamed or gets new credentials, but not when it is pointed at another cluster.
  */
 export function membersPath(contextsPath: string, { endpoints, cluster }: SavedContext): string {
-  const hash = createHash('sha256').update(`${endpoints} ${cluster}`).digest('hex');
+  const hash = sha256Of(`${endpoints} ${cluster}`);
   return join(dirname(contextsPath), `members-${hash.slice(0, 16)}.json`);
 }
 

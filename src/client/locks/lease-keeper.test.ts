@@ -34,7 +34,6 @@ it('renews long leases once, and shares one listener among them', async () => {
   const renewing = Array.from({ length: 12 }, () => keepLeaseAlive(keep, shutdown.signal));
   await vi.advanceTimersByTimeAsync(1000);
   expect(keep).toHaveBeenCalledTimes(12);
-  // Node 20 warns about a leak at 11 listeners.
   expect(getEventListeners(shutdown.signal, 'abort')).toHaveLength(1);
   shutdown.abort();
   await Promise.all(renewing);

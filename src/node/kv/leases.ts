@@ -172,8 +172,7 @@ export class Leases {
   }
 
   attach(id: number, key: ByteString): void {
-    const keys = this.#keys.get(id) ?? new LeaseKeySet();
-    this.#keys.set(id, keys);
+    const keys = this.#keys.getOrInsertComputed(id, () => new LeaseKeySet());
     keys.add(key);
   }
 

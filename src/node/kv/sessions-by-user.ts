@@ -22,12 +22,12 @@ export class SessionsByUser {
    */
   of(client: ByteString): UserSessions {
     const name = client.slice(0, Math.max(0, client.indexOf('\0')));
-    let user = this.#users.get(name);
-    if (user === undefined) {
-      user = { name, withResponses: new TimeOrder(), names: new TimeOrder(), bytes: 0 };
-      this.#users.set(name, user);
-    }
-    return user;
+    return this.#users.getOrInsertComputed(name, () => ({
+      name,
+      withResponses: new TimeOrder(),
+      names: new TimeOrder(),
+      bytes: 0,
+    }));
   }
 
   /** Removes the user if it has no clients left. */

@@ -64,9 +64,7 @@ export function withoutOverlap(work: () => Promise<void>): () => void {
 const schedulers = new WeakMap<typeof setTimeout, Scheduler>();
 
 function currentScheduler(): Scheduler {
-  const scheduler = schedulers.get(setTimeout) ?? new Scheduler();
-  schedulers.set(setTimeout, scheduler);
-  return scheduler;
+  return schedulers.getOrInsertComputed(setTimeout, () => new Scheduler());
 }
 
 class Scheduler {

@@ -69,8 +69,7 @@ export class SnapshotDirectory {
   /** Yields the payload, even if the snapshot is removed meanwhile. Throws the errors of `openFile`. */
   async *read(name: SnapshotName): AsyncGenerator<Uint8Array, void, undefined> {
     const path = this.pathOf(name);
-    const reading = this.#readings.get(path) ?? { readers: 0, removed: [] };
-    this.#readings.set(path, reading);
+    const reading = this.#readings.getOrInsertComputed(path, () => ({ readers: 0, removed: [] }));
     reading.readers += 1;
     let file: SnapshotFile | undefined;
     try {

@@ -131,8 +131,7 @@ export class FileContent {
   }
 
   noteKey(name: string, note: string): void {
-    const tally = this.#tallies.get(note) ?? new KeyTally();
-    this.#tallies.set(note, tally);
+    const tally = this.#tallies.getOrInsertComputed(note, () => new KeyTally());
     tally.add(this.prefix + name);
   }
 

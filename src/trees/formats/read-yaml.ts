@@ -22,8 +22,7 @@ function isBlank(node: unknown): boolean {
 function groupFields(maps: readonly object[]): Map<string, unknown[]> {
   const fields = new Map<string, unknown[]>();
   for (const [name, value] of maps.flatMap((map) => Object.entries(map))) {
-    const layers = fields.get(name) ?? [];
-    fields.set(name, layers);
+    const layers = fields.getOrInsert(name, []);
     // A field with no value (`db:`) does not override a map from an earlier document.
     if (!isBlank(value) || !isYamlMap(layers.at(-1))) layers.push(value);
   }

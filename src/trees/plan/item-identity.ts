@@ -99,8 +99,7 @@ function indexByField(items: Items): FieldIndex {
   const index = new Map<string, string[]>();
   for (const [item, fields] of items) {
     for (const [name, value] of fields) {
-      const holders = index.get(`${name}\0${value}`) ?? [];
-      index.set(`${name}\0${value}`, holders);
+      const holders = index.getOrInsert(`${name}\0${value}`, []);
       holders.push(item);
     }
   }

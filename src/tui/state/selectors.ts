@@ -77,8 +77,9 @@ export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
     cluster?.nodes
       .filter(({ raft }) => raft === 'leader' || raft === 'voter')
       .map(({ id }) => id) ?? [];
-  const timeline = timelines.get(source) ?? buildTimeline(shownEvents(state), voters);
-  timelines.set(source, timeline);
+  const timeline = timelines.getOrInsertComputed(source, () =>
+    buildTimeline(shownEvents(state), voters),
+  );
   const periods = outageEntries(
     { ...state, stepMs: clusterOffsetMs(state) },
     timeline.outages,

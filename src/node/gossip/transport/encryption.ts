@@ -91,9 +91,7 @@ function withoutPadding(plain: Buffer): Buffer | undefined {
 }
 
 function keyObjectOf(key: Uint8Array): KeyObject {
-  const object = keyObjects.get(key) ?? createSecretKey(key);
-  keyObjects.set(key, object);
-  return object;
+  return keyObjects.getOrInsertComputed(key, () => createSecretKey(key));
 }
 
 function algorithmOf(key: Uint8Array): CipherGCMTypes {

@@ -49,11 +49,7 @@ const contexts = new WeakMap<SecureContextOptions, SecureContext>();
 
 /** Returns the cached TLS context for these options, creating it on first use. */
 export function secureContextOf(options: SecureContextOptions): SecureContext {
-  const known = contexts.get(options);
-  if (known !== undefined) return known;
-  const created = createSecureContext(options);
-  contexts.set(options, created);
-  return created;
+  return contexts.getOrInsertComputed(options, () => createSecureContext(options));
 }
 
 /**

@@ -114,11 +114,10 @@ export class Pacer {
    * value. A caller can have thousands of steps pending, and they all share its time slices.
    */
   heavyStep(caller: string): Promise<void> {
-    let steps = this.#callers.get(caller);
-    if (steps === undefined) {
-      steps = new HeavySteps(this.now, () => this.#callers.delete(caller));
-      this.#callers.set(caller, steps);
-    }
+    const steps = this.#callers.getOrInsertComputed(
+      caller,
+      () => new HeavySteps(this.now, () => this.#callers.delete(caller)),
+    );
     return steps.next();
   }
 }

@@ -34,11 +34,7 @@ const actorTexts = new WeakMap<Actor, string>();
  */
 export function formatAuditLine(record: AuditRecord): string {
   const { time, node, cluster, kind, actor, method, operation, object, outcome, revision } = record;
-  let actorText = actorTexts.get(actor);
-  if (actorText === undefined) {
-    actorText = JSON.stringify(actor);
-    actorTexts.set(actor, actorText);
-  }
+  const actorText = actorTexts.getOrInsertComputed(actor, () => JSON.stringify(actor));
   const clusterField = cluster === undefined ? '' : `"cluster":"${cluster}",`;
   const operationField = operation === undefined ? '' : `"operation":"${operation}",`;
   const revisionField = revision === undefined ? '' : `,"revision":${revision}`;

@@ -30,8 +30,10 @@ export class FailedAttempts {
   add(attempt: AuditedAction): void {
     this.#timer ??= setTimeout(() => this.flush(), limits.windowMs).unref();
     const { reason = '', user, serial, token } = attempt.object;
-    const sources = this.#byReason.get(`${reason}`) ?? new Map<string, Source>();
-    this.#byReason.set(`${reason}`, sources);
+    const sources = this.#byReason.getOrInsertComputed(
+      `${reason}`,
+      () => new Map<string, Source>(),
+    );
     const name = [attempt.caller.peer.replace(/:\d+$/, ''), user, serial, token].join();
     const isTracked = sources.has(name) || sources.size < limits.sourcesMax;
     // The remaining sources share one count, which must not be attributed to any of them.
@@ -39,8 +41,7 @@ export class FailedAttempts {
     const last = isTracked
       ? attempt
       : { ...attempt, caller: { user: undefined, peer: '*', auth: {} }, object: { reason } };
-    const source = sources.get(key) ?? { recorded: 0, suppressed: 0, last };
-    sources.set(key, source);
+    const source = sources.getOrInsertComputed(key, () => ({ recorded: 0, suppressed: 0, last }));
     source.last = last;
     if (isTracked && source.recorded < limits.recordsPerSourceMax) {
       source.recorded += 1;

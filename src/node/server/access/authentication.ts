@@ -63,11 +63,9 @@ export class Authentication {
   }
 
   #ownerOf(certificate: PeerCertificate): Identity['user'] {
-    let identity = this.#identityCache.get(certificate);
-    if (identity === undefined) {
-      identity = parseIdentity(certificate);
-      this.#identityCache.set(certificate, identity);
-    }
+    const identity = this.#identityCache.getOrInsertComputed(certificate, () =>
+      parseIdentity(certificate),
+    );
     return validOwnerOf(identity, this.#now());
   }
 }

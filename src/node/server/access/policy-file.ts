@@ -164,9 +164,7 @@ function addRole(
   const [member = '', role = ''] = fields;
   checkSubject(line, member);
   checkSubject(line, role);
-  const known = roles.get(member);
-  if (known === undefined) roles.set(member, [role]);
-  else known.push(role);
+  roles.getOrInsert(member, []).push(role);
 }
 
 /** Rejects role cycles, and role chains deeper than Casbin resolves. */

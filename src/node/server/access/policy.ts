@@ -278,12 +278,10 @@ class RuleIndex {
   }
 
   #cachedMatch(cache: Map<string, Matching>, object: string, named: readonly Rule[]): Matching {
-    let matching = cache.get(object);
-    if (matching === undefined) {
-      matching = { rules: [...named, ...this.#matchingPrefixes(object)], allowed: undefined };
-      cache.set(object, matching);
-    }
-    return matching;
+    return cache.getOrInsertComputed(object, () => ({
+      rules: [...named, ...this.#matchingPrefixes(object)],
+      allowed: undefined,
+    }));
   }
 
   #longestPrefix(object: string): string | undefined {

@@ -141,8 +141,11 @@ export class CallMemory {
   readonly unrequestedBytesMax = (): number => this.pool.floors.calls / 16 / this.#connections;
 
   connect(name: string, probe?: Probe): ConnectionMemory {
-    const user = this.#users.get(name) ?? { name, connections: 0, calls: this.openBacklog() };
-    this.#users.set(name, user);
+    const user = this.#users.getOrInsertComputed(name, () => ({
+      name,
+      connections: 0,
+      calls: this.openBacklog(),
+    }));
     user.connections += 1;
     this.#connections += 1;
     return new ConnectionMemory(this, user, probe);

@@ -44,8 +44,10 @@ export abstract class MemoryQueue {
 
   /** Creates a `Share`, which tracks one connection's usage of this queue. `owner` identifies the user. */
   share(owner: object, probe: Probe = () => true): Share {
-    const user = this.#users.get(owner) ?? { heldBytes: 0, waiting: new Set() };
-    this.#users.set(owner, user);
+    const user = this.#users.getOrInsertComputed(owner, () => ({
+      heldBytes: 0,
+      waiting: new Set(),
+    }));
     return new Share(this, user, probe);
   }
 

@@ -90,12 +90,7 @@ export class EventBatch {
    */
   encoded(name: symbol, encode: (batch: EventBatch) => Buffer): Buffer {
     this.#encodings ??= new Map();
-    let bytes = this.#encodings.get(name);
-    if (bytes === undefined) {
-      bytes = encode(this);
-      this.#encodings.set(name, bytes);
-    }
-    return bytes;
+    return this.#encodings.getOrInsertComputed(name, () => encode(this));
   }
 }
 
