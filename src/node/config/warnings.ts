@@ -3,6 +3,7 @@ import { formatBytes } from '../../shared/text/quantity.ts';
 import { stateBytesMin } from '../kv/state-limits.ts';
 import { computeStoreBudget, longLivedBytesOf, storeBytesMin } from '../runtime/memory/budget.ts';
 import { moreMemoryHint } from '../runtime/memory/check-fit.ts';
+import { largerHeapHint } from '../runtime/runtime-flags.ts';
 import type { ConfigKey } from './config-key.ts';
 import { configKeyNames, configKeys, environmentNameOf, flagNameOf } from './config-keys.ts';
 import type { LoadedConfig } from './load-config.ts';
@@ -64,7 +65,7 @@ export function memoryWarnings({
   if (memory.suitableHeapBytes !== undefined) {
     const mebibytes = Math.floor(memory.suitableHeapBytes / 2 ** 20);
     warnings.push(
-      `Node.js sized its heap (${formatBytes(memory.heapBytes)}) for the cgroup's soft limit, which reduces the store's capacity: set NODE_OPTIONS=--max-old-space-size=${mebibytes}`,
+      `Node.js sized its heap (${formatBytes(memory.heapBytes)}) for the cgroup's soft limit, which reduces the store's capacity: ${largerHeapHint(mebibytes)}`,
     );
   }
   return warnings;

@@ -9,6 +9,10 @@ import { joinedTokens, joinTokenOf } from './member-tags.ts';
 const limits = {
   /** Maximum number of join tokens in the leader's `joined` tag. A member's tags must fit in 512 bytes in total. */
   joinedTokensMax: 8,
+  /** A token and its comma. */
+  tokenBytes: 13,
+  /** A longer client address, such as the DNS name of a pod, takes its space from the tokens. */
+  clientAddressBytes: 100,
 } as const;
 
 export interface GossipPool {
@@ -79,7 +83,12 @@ export class OwnTags {
   }
 
   #publish(joined: readonly string[]): void {
-    this.#joined = joined.slice(-limits.joinedTokensMax);
+    const excessBytes = Math.max(
+      (this.#tags.clientAddress?.length ?? 0) - limits.clientAddressBytes,
+      0,
+    );
+    const count = limits.joinedTokensMax - Math.ceil(excessBytes / limits.tokenBytes);
+    this.#joined = joined.slice(-Math.max(count, 1));
     this.#pool.setTags(buildGossipTags(this.#tags, this.#joined));
   }
 }

@@ -23,7 +23,12 @@ export class Watchdog {
   readonly #trees = new Map<string, GuardedTree>();
   readonly #shell = new HelperShell(script, {
     detached: true,
-    env: childEnvironment({ RUNTIME: process.execPath, ENTRY: isSea() ? '' : process.argv[1] }),
+    // NODE_OPTIONS is for the program. With --inspect-brk, for example, `mokv __stop` would never run.
+    env: childEnvironment({
+      NODE_OPTIONS: '',
+      RUNTIME: process.execPath,
+      ENTRY: isSea() ? '' : process.argv[1],
+    }),
   });
 
   /** Replaces any tree that has the same marker. */

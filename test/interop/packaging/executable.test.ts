@@ -160,6 +160,12 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     },
   );
 
+  it('does not budget for a heap size in NODE_OPTIONS, which it ignores', async () => {
+    const flags = [...(await serveFlags()).flags, '--check-config'];
+    const check = (...env: string[]) => run(installed, ['HOME=/heap', ...env], ...flags);
+    expect(check('NODE_OPTIONS=--max-old-space-size=64')).toEqual({ ...check(), status: 0 });
+  });
+
   it('has grpc-js built in', async () => {
     const { flags, endpoint } = await serveFlags();
     const env = ['HOME=/bench', `MOKV_ENDPOINTS=${endpoint}`];

@@ -7,6 +7,7 @@ import { LineFile } from '../../../node/observability/line-file.ts';
 import { createLogger, type NodeLogger } from '../../../node/observability/logger.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
 import { limitHeapGrowth } from '../../../node/runtime/memory/heap-growth.ts';
+import { runtimeFlags } from '../../../node/runtime/runtime-flags.ts';
 import { refreshMemberFiles } from '../../../node/start/joining/refresh-files.ts';
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
@@ -22,7 +23,6 @@ import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { flagChange } from '../../bundle/flag-change.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
-import { configVariables } from '../../framework/environment.ts';
 import { errorReport, reportFor } from '../../framework/report-error.ts';
 import { setStorageState } from './abandon-threads.ts';
 import { printNextSteps } from './next-steps.ts';
@@ -215,6 +215,5 @@ export async function raceStop<Result>(
  * passed. Call this after startup, because Node.js may reopen the inspector until then.
  */
 function closeStrayDebugger(): void {
-  const flags = [...process.execArgv, configVariables().NODE_OPTIONS ?? ''];
-  if (url() !== undefined && !flags.some((flag) => flag.includes('--inspect'))) close();
+  if (url() !== undefined && !runtimeFlags().includes('--inspect')) close();
 }

@@ -1,6 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import type { Footprint } from '../../kv/footprint.ts';
+import { largerHeapHint } from '../runtime-flags.ts';
 import type { DetectedMemory } from './detect-memory.ts';
 
 /**
@@ -18,7 +19,7 @@ const fixes: Readonly<Record<DetectedMemory['source'], string>> = {
   'parent-cgroup': 'raise the memory limit of the parent cgroup (systemd slice, pod or ECS task)',
   ulimit: 'raise ulimit -d and ulimit -v (LimitDATA and LimitAS in systemd)',
   machine: 'run the node on a machine with more memory',
-  heap: 'increase the heap size with NODE_OPTIONS=--max-old-space-size=MEBIBYTES',
+  heap: largerHeapHint('MEBIBYTES'),
 };
 
 /** Returns a hint for giving this node more memory. */

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { runtimeFlags } from '../runtime-flags.ts';
 import type { Memory } from './budget.ts';
 import { type LinuxLimit, readLinuxLimits } from './linux-limits.ts';
 
@@ -56,9 +57,7 @@ function lower(first: Limit, second: Limit): Limit {
 
 function readFacts(): MemoryFacts {
   const limits: Limit[] = [...readLinuxLimits(), { source: 'machine', bytes: totalmem() }];
-  // biome-ignore lint/style/noProcessEnv: NODE_OPTIONS is a runtime option, not a mokv setting
-  const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
-  const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(options) ?? [];
+  const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(runtimeFlags()) ?? [];
   // Prefer --max-old-space-size if set, because V8's heap_size_limit includes the new space, which the store cannot
   // use. The new space is 5% of a default-sized heap, but adds up to 192 MiB to an explicitly sized one.
   const heapBytes = mebibytes ? Number(mebibytes) * mebibyte : getHeapStatistics().heap_size_limit;
