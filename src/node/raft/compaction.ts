@@ -17,8 +17,11 @@ const limits = {
 } as const;
 
 /**
- * The in-memory log's remaining capacity (docs/internals/decisions.md, "Bounded in-memory log"). At `short`, a snapshot
- * is urgent. At `reserve`, only small commands are accepted. At `none`, all commands wait for a snapshot.
+ * The in-memory log's remaining capacity. At `short`, a snapshot is urgent. At `reserve`, only small commands are
+ * accepted. At `none`, all commands wait for a snapshot.
+ *
+ * The whole log is kept in memory so that the core never reads from disk. It grows while a snapshot is being saved or
+ * sent, and the reserve keeps lease renewals working meanwhile.
  */
 export type LogCapacity = 'ample' | 'short' | 'reserve' | 'none';
 

@@ -286,7 +286,7 @@ function lastIndexFor(state: RaftState, peer: Progress): number {
  *
  * An idle cluster would never reach the required index, so the leader pads its log with noops. A request with no
  * previous entry would be accepted immediately, but it could append correct entries after stale ones, and the peer
- * would replicate both if it became leader (docs/internals/decisions.md, "Mixed clusters with mökv").
+ * would replicate both if it became leader.
  */
 function awaitNewerSnapshot(state: RaftState, peer: Progress, lastLogIndex: number): void {
   const { log, role } = state;

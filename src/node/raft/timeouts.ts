@@ -5,7 +5,9 @@ import { withElectionTimeout } from './settings.ts';
 import type { Leadership, RaftState } from './state.ts';
 
 // A cluster uses the longest election timeout configured on any member. Each response carries its sender's timeout, and
-// each heartbeat carries the longest (docs/internals/decisions.md, "Shared election timeout").
+// each heartbeat carries the longest. Settings differ during a rolling change, and a node whose timeout is too short
+// for the network would keep winning elections and stepping down. The shared value is not persisted. Gossip probes and
+// bootstrapping start before any Raft contact, so they use the node's own setting.
 
 /** Returns the election timeout to send to peers, or undefined if it does not exceed the default. */
 export function advertisedTimeout(electionTimeoutMs: number): number | undefined {

@@ -184,7 +184,10 @@ export class Applier {
 
   /**
    * Reserves memory for the snapshot being loaded. The old store keeps serving reads as long as both fit in memory, and
-   * is dropped otherwise (docs/internals/decisions.md, "Followers may drop their store to load a snapshot").
+   * is dropped otherwise.
+   *
+   * The store can use half of the node's memory, so a snapshot is written to disk, verified and acknowledged before it
+   * is loaded. Loading first would mean rebuilding the old store after a failure or a leader change.
    */
   #reserve(meta: SnapshotMeta, needed: Footprint, proceed: Done<void>): void {
     if (this.#isStopped || this.#restoring !== meta) {

@@ -8,8 +8,9 @@ const limits = {
 } as const;
 
 /**
- * Decides whether the leader keeps collecting commands until its previous entry commits
- * (docs/internals/decisions.md, "Small batches wait for the previous commit").
+ * Decides whether the leader keeps collecting commands until its previous entry commits. An entry costs each node far
+ * more CPU time than a command. Holding stops while commits are slow, because the time then goes to the network or a
+ * follower's disk. With a round trip close to `commitMsMax` and CPU to spare, it can cost 15% of the throughput.
  */
 export class BatchHold {
   /** The entry in the disk write in flight, if it has several commands. One command does not indicate concurrency. */

@@ -36,8 +36,13 @@ export interface LogStoreParts {
 }
 
 /**
- * Persists the log and hard state (docs/internals/decisions.md, "Segmented log"). The caller must apply one change at a
- * time and stop after a failure: LevelDB keeps acknowledging writes after a failed append, but loses them.
+ * Persists the log and hard state. The caller must apply one change at a time and stop after a failure: LevelDB keeps
+ * acknowledging writes after a failed append, but loses them.
+ *
+ * LevelDB writes each byte about three times, and its flushes delay synced writes, so entries are appended to segment
+ * files, one checksummed frame per write. LevelDB locks the directory and stores the head record: the term, vote,
+ * cluster identity and log bounds. A change to both writes the frame first, and startup ignores that frame unless the
+ * matching head was stored.
  */
 export class LogStore {
   readonly nodeId: string;

@@ -129,7 +129,8 @@ export class Segments {
 
 /**
  * With O_DSYNC, a write returns once it is durable, which avoids a separate fsync call on the thread pool. Used only on
- * Linux, because elsewhere the flag is missing or does not flush the disk cache.
+ * Linux, because elsewhere the flag is missing or does not flush the disk cache. Writing on the event loop would save a
+ * thread wakeup, but a hung disk would then freeze the node.
  */
 const syncFlag = process.platform === 'linux' ? constants.O_DSYNC : 0;
 

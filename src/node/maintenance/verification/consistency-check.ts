@@ -56,8 +56,12 @@ export interface ComparisonPool {
 }
 
 /**
- * Compares this node's store with the other nodes' once per period (docs/internals/decisions.md, "Consistency checks
- * use gossip").
+ * Compares this node's store with the other nodes' once per period. A running hash of applied entries would miss an
+ * item that is corrupted later. The hashes are published as gossip tags, so the check needs no leader, log entry or
+ * cluster version.
+ *
+ * A diverged node stops serving data and snapshots, but keeps voting and storing entries so that the cluster stays
+ * fault tolerant. It never wipes itself, because a leader may have spread its own corruption to the majority.
  */
 export class ConsistencyCheck {
   readonly #options: ConsistencyCheckOptions;

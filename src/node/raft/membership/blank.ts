@@ -32,6 +32,12 @@ import { relocatedFrom } from './relocation.ts';
  * The last three cases cover clusters that do not demote and re-promote the node: a hashicorp/raft leader adds a node
  * directly as a voter, and may mistake a node that lost its disk for a new one. Clusters with an ID have no
  * hashicorp/raft leaders, so the third case does not apply to them.
+ *
+ * Two known problems remain. A node that is still being added may vote for a new leader, lose its disk, and be mistaken
+ * for a new node by the old leader; without a cluster ID, this is possible until the first command commits after its
+ * promotion. If a hashicorp/raft leader that is the only voter adds a second one and crashes before replicating the
+ * change, recovery requires that library's peers.json. Such a leader may also step down once while a blank node joins,
+ * because its VerifyLeader needs heartbeat acknowledgments.
  */
 export function isBlank({ persistence }: RaftState): boolean {
   return persistence.hardState.blank === true;
