@@ -94,7 +94,8 @@ export class ClientSessions {
   bytesMax = defaultStateLimits.sessionsBytes;
   /**
    * Number of times the store has been restored from a backup (counted since cluster version 11). A cached response is
-   * valid only if it was recorded at the current count, so a restore invalidates all cached responses in O(1).
+   * valid only if it was recorded at the current count, so a restore invalidates all cached responses in O(1). The
+   * request IDs stay on record, or a retry would repeat a write that the backup already contains.
    */
   restores = 0;
   readonly #clients: OrderedMap<ByteString, StoredSession> = orderedMap(byteOrder);

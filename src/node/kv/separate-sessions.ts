@@ -3,7 +3,10 @@ import type { ByteString } from '../../shared/keys/byte-string.ts';
 /** Separates the client name from the sequence number. Names are UTF-8, which never contains this byte. */
 const separator = '\xff';
 
-/** The name of a session that holds only this request (docs/internals/decisions.md, "Request IDs"). */
+/**
+ * The name of a session that holds only this request. Users choose request IDs in any order, and in a shared session
+ * `order/17` would be mistaken for an old retry if it arrived long after `order/5000`.
+ */
 export function separateSessionName(client: ByteString, sequence: number): ByteString {
   return `${client}${separator}${sequence}` as ByteString;
 }

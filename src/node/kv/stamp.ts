@@ -3,8 +3,10 @@ import { changesetBytesMax } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 
 /**
- * Encoded author metadata: a 6-byte timestamp, the user, a NUL and the note, then a marker byte and the changeset
- * (docs/internals/decisions.md, "Author metadata").
+ * Encoded author metadata: a 6-byte timestamp, the user, a NUL and the note, then a marker byte and the changeset.
+ *
+ * Each item holds its own stamp, so snapshots and backups include it. A table of user names would save space, but would
+ * need a size limit, garbage collection and remapping on every restore.
  */
 export type Stamp = ByteString & { readonly __stamp: unique symbol };
 

@@ -14,8 +14,8 @@ export interface StateLimits {
 
 /**
  * The memory usage above which the store offsets any growth by dropping retained versions of deleted keys. Deletes add
- * retained versions but are never rejected, so the quota alone cannot bound the store (docs/internals/decisions.md,
- * "Retained versions").
+ * retained versions but are never rejected, so the quota alone cannot bound the store. Reserving that space in advance
+ * would let a new rule push a store over its budget and make it read-only.
  */
 export interface StoreCeiling extends Footprint {
   /**

@@ -7,8 +7,8 @@ const limits = {
 
 /**
  * Bytes as a string with one code unit (0-255) for each byte. Keys and short values are stored in this form, because it
- * compares in byte order, takes one byte per character, and gives the garbage collector nothing to trace
- * (docs/internals/decisions.md).
+ * compares in byte order, takes one byte per character, and gives the garbage collector nothing to trace. A Buffer
+ * allocates three objects, and a slice of one keeps its whole network buffer alive.
  */
 export type ByteString = string & { readonly __bytes: unique symbol };
 

@@ -22,9 +22,13 @@ const limits = {
 } as const;
 
 /**
- * Per-prefix retention rules and the versions they retain (docs/internals/decisions.md, "Retained versions"). To
- * distinguish a key that did not exist from one whose versions were dropped, each version records the revision at which
- * it ended, dropped versions leave a gap marker, and each rule records when its coverage starts.
+ * Per-prefix retention rules and the versions they retain. To distinguish a key that did not exist from one whose
+ * versions were dropped, each version records the revision at which it ended, dropped versions leave a gap marker, and
+ * each rule records when its coverage starts.
+ *
+ * The versions are separate from the history, which must have no gaps because watches replay it. A version is added
+ * only when it is replaced, so a new rule copies nothing. Rules skip leased keys, because old versions of lock keys
+ * would fill the store.
  */
 export class Retention {
   readonly kept: RetainedVersions;

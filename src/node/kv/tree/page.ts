@@ -38,7 +38,8 @@ let scratch = Buffer.alloc(0);
 
 /**
  * Stores packed items in one off-heap buffer, so the garbage collector tracks one object instead of one per item
- * (docs/internals/decisions.md, "Off-heap pages"). Any holder may append, since that does not affect existing slots.
+ * (docs/internals/decisions.md, "Copy-on-write B+ tree"). Any holder may append, since that does not affect existing
+ * slots.
  */
 export class Page {
   readonly #bytes: Buffer;

@@ -167,9 +167,12 @@ export class StoreReads {
   }
 
   /**
-   * Polls until the leader's deletions of the expired keys in `ranges` have been applied (see
-   * docs/internals/decisions.md). Each poll runs a new read barrier, so that the wait also ends if the leader is lost,
-   * or if the keys have not expired yet on a new leader's clock.
+   * Polls until the leader's deletions of the expired keys in `ranges` have been applied. Each poll runs a new read
+   * barrier, so that the wait also ends if the leader is lost, or if the keys have not expired yet on a new leader's
+   * clock.
+   *
+   * Hiding an expired key instead would be unsafe: a pending touch, or a new leader with a slower clock, could revive a
+   * key that was already reported as missing.
    */
   async #awaitExpiry(ranges: readonly KeyRange[]): Promise<void> {
     let timeMs = this.#node.barrierTimeMs;
