@@ -205,6 +205,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
 
   async function uninstall(): Promise<void> {
     await cluster.helm('uninstall etcd --cascade=foreground --wait');
+    await cluster.kubectl('wait --for=delete --timeout=5m statefulset/etcd');
     expect(cluster.kubelet.nodes()).toEqual([]);
   }
 
