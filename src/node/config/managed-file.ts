@@ -9,7 +9,10 @@ import type { ConfigKeyName } from './config-keys.ts';
 /** Setting values as written in a config file. Relative paths resolve against cert-dir. */
 export type RememberedSettings = Readonly<Partial<Record<ConfigKeyName, RawValue>>>;
 
-/** The contents of managed.yaml, whose presence in cert-dir lets a node issue its own certificates. */
+/**
+ * The contents of managed.yaml, whose presence in cert-dir lets a node issue its own certificates. The CA key alone is
+ * not enough: the CA from a trial may since have become a production cluster's offline CA.
+ */
 export interface ManagedFile {
   /** Empty until `mokv init`, a join or the first invitation, so that a one-off flag on a trial node does not stick. */
   readonly settings: RememberedSettings;

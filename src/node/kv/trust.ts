@@ -23,7 +23,10 @@ export interface Trust {
   readonly gossipKeys?: ClusterGossipKeys | undefined;
 }
 
-/** The revocations, token switch and last policy in a node's Raft log at startup, which may not be committed. */
+/**
+ * The revocations, token switch and last policy in a node's Raft log at startup, which may not be committed. The node
+ * starts with that policy, because it may have enforced it without being able to save it.
+ */
 export interface LoggedTrust extends Trust {
   /** The `Subjects.version` before the policy's entry. Once it is exceeded, that entry has been applied or replaced. */
   readonly policyBase: number;

@@ -52,7 +52,8 @@ export interface InvitationParts extends RosterParts {
 
 /**
  * An invitation is a short-lived client certificate whose serial number is in the replicated state. Only the leader
- * reads that state, so changes need not wait for the followers.
+ * reads that state, so changes need not wait for the followers. The certificate makes the token about 1,000 characters
+ * long, but it needs no extra port, unauthenticated endpoint or unverified CA download.
  */
 export class InvitationService {
   readonly #parts: InvitationParts;

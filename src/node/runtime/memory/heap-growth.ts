@@ -56,9 +56,9 @@ const limits = {
 const hasAccountingFlag = Number.parseFloat(process.versions.v8) <= 14.6;
 
 /**
- * Keeps garbage within the node's budget (docs/internals/decisions.md, "Heap sizing"). By default, V8 sizes the heap
- * from the machine's memory and lets it grow to four times the live data. This function sets process-wide V8 flags, so
- * embedded nodes do not call it.
+ * Keeps garbage within the node's budget. By default, V8 sizes the heap from the machine's memory and lets it grow to
+ * four times the live data. This function sets process-wide V8 flags, so embedded nodes do not call it. The flags are
+ * set at run time, because users can start mokv with any Node.js binary.
  *
  * On Node.js 24, the flags lowered peak RSS by 11-31% and CPU time by 6-10% for sets and imports. Adapting
  * `garbageShare` to the allocation rate saved at most 5% more CPU, but used a third more memory for sets.

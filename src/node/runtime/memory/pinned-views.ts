@@ -83,9 +83,12 @@ export interface PinnedViewsOptions {
 }
 
 /**
- * Measures the memory that point-in-time views of the store keep alive (pin), and keeps it within the pool's limit
- * (docs/internals/decisions.md, "Pinned memory is measured"). A view's leases, client sessions and tree branches are
- * not counted.
+ * Measures the memory that point-in-time views of the store keep alive (pin), and keeps it within the pool's limit. A
+ * view's leases, client sessions and tree branches are not counted. Views are sampled, because a small write can pin a
+ * whole page or nothing, so an estimate from the writes can be off by a factor of 20.
+ *
+ * As pinned memory grows, snapshots and backups first run at full speed, then cached views are dropped and reads are
+ * canceled, and finally the node applies entries more slowly or pauses.
  */
 export class PinnedViews {
   /** Cumulative counters for metrics. */

@@ -57,8 +57,9 @@ export interface GrpcServer extends PlainGrpcServer {
 }
 
 /**
- * Serves gRPC over TLS on sockets from a listener. Sessions are never resumed, because a resumed session would
- * skip the verification of the client's certificate.
+ * Serves gRPC over TLS on sockets from a listener. Sessions are never resumed, because a resumed session would skip the
+ * verification of the client's certificate. Connections have no maximum age, because many etcd clients never reopen a
+ * watch after an error. Their certificates are rechecked instead.
  */
 export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { log } = options;

@@ -19,7 +19,8 @@ type Response = grpc.reflection.v1.IServerReflectionResponse;
 
 /**
  * Implements grpc.reflection.v1 and v1alpha for the services in `others`. Reflection is off by default, so the .proto
- * parser is loaded on demand.
+ * parser is loaded on demand. The descriptors of `@grpc/reflection` have one file per package and no imports, so the Go
+ * and Python libraries reject them.
  */
 export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Promise<Rpc[]> {
   const { FileDescriptors } = await import('./file-descriptors.ts');

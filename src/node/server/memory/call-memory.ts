@@ -111,8 +111,11 @@ interface User {
 }
 
 /**
- * Manages memory for a node's in-flight calls (docs/internals/decisions.md, "Calls wait for memory"). It does not count
- * the socket buffers of stalled clients (about 128 KiB each) or the requests of server-streaming RPCs.
+ * Manages memory for a node's in-flight calls. It does not count the socket buffers of stalled clients (about 128 KiB
+ * each) or the requests of server-streaming RPCs.
+ *
+ * Most clients do not retry RESOURCE_EXHAUSTED, so bursts wait in bounded queues. A request's full size is reserved
+ * before its flow-control window opens, so partly received requests cannot deadlock on each other's memory.
  */
 export class CallMemory {
   readonly pool: MemoryPool;

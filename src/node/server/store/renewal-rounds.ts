@@ -34,6 +34,9 @@ export interface Renewal {
  * Briefly delays the renewals that clients send in the background, so that they share a read barrier and a log entry.
  * Otherwise each one costs an fsync on every node. A renewal from another connection than the holder's, such as
  * `mokv lease keep-alive --once`, does not wait.
+ *
+ * Renewals are logged so that a new leader knows each lease's deadline, and needs no grace period, which would delay
+ * the failover of every lock.
  */
 export class RenewalRounds {
   /** The addresses of the connections that have renewed in this period. */

@@ -9,7 +9,10 @@ import { describeCertificateOf, RejectedCredential } from '../rejected-credentia
 type Certificate = Pick<PeerCertificate, 'serialNumber'> &
   Partial<Pick<PeerCertificate, 'valid_from' | 'valid_to'>>;
 
-/** Finds the entry that revokes a user's certificate. */
+/**
+ * Finds the entry that revokes a user's certificate. The cluster has no record of certificates that were issued
+ * offline, so revoking a user also revokes all that were issued until then.
+ */
 export function findRevocation(
   { byName, trust: { revocations } }: Pick<Subjects, 'byName' | 'trust'>,
   user: string,

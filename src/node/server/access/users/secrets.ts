@@ -44,6 +44,11 @@ export function newLoginKey(): string {
 
 /**
  * Creates a stateless login token. The signature covers the password hash, so a password change invalidates the token.
+ * etcd clients log in often, the Go client for every stream, so a login needs no log entry. Backups omit the signing
+ * key, which could impersonate any user.
+ *
+ * The token does not expire, because python-etcd3 never logs in again, and jetcd and Node's etcd3 do not refresh it for
+ * watches or leases.
  */
 export function createLoginToken({ loginKey }: Subjects, { name, passwordHash }: Subject): string {
   return `${loginPrefix}${name}:${hmacSign(loginKey, `${name}:${passwordHash}`)}`;

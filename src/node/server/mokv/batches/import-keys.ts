@@ -21,7 +21,10 @@ import { executorFor } from './forwarded-operations.ts';
 import { type BatchContext, executeAll } from './operation-executor.ts';
 
 const limits = {
-  /** Batch size while few other writes are in flight (docs/internals/decisions.md, "Bulk work yields"). */
+  /**
+   * Batch size while few other writes are in flight. Doubling it would save only 5% of an import's CPU time, and raise
+   * the p99 latency of other requests by half.
+   */
   aloneKeysMax: 512,
   /** Memory limit for the new keys tracked by a dry run. */
   newKeysBytesMax: 64 * 1024 * 1024,
