@@ -3,9 +3,12 @@ import { parseAst } from 'rolldown/parseAst';
 import { Visitor } from 'rolldown/utils';
 
 /**
- * Renames `#name` to `$name` in the code that a node runs for every request and log entry (docs/internals/decisions.md,
- * "Private names are renamed in the server"). The fields become enumerable, so this must not cover classes whose
- * instances are serialized or reach users, as those of the library and the embedded node do.
+ * Renames `#name` to `$name` in the code that a node runs for every request and log entry. The fields become
+ * enumerable, so this must not cover classes whose instances are serialized or reach users, as those of the library and
+ * the embedded node do.
+ *
+ * V8's mid-tier compiler inlines a store to an ordinary property, but not to a private field. The renaming saves about
+ * 5% of a lone set's CPU time and 2% of a Get's.
  */
 export const withoutPrivateNames: Plugin = {
   name: 'without-private-names',

@@ -39,7 +39,8 @@ const limits = {
  * Runs single-key operations (get, set, delete, touch and increment). Concurrent operations are batched on one stream
  * to the leader, preserving per-key order. After a leader change they are resent with the same request IDs. A streak of
  * sequential writes uses the stream too, because an HTTP/2 stream per call doubles the client's CPU time. Other lone
- * operations are unary calls, as are all operations on servers that do not support pipelining.
+ * operations are unary calls, as are all operations on servers that do not support pipelining. A lone read stays unary
+ * because the stream goes to the leader, whereas reads are spread over the followers.
  */
 export class Pipeline {
   readonly #calls: RoutedCalls;

@@ -21,7 +21,10 @@ const limits = {
 
 /**
  * Saves the cluster's members for later clients of the same context, and finds the cluster through the saved members
- * when the configured endpoints fail (docs/internals/decisions.md, "Contexts remember members").
+ * when the configured endpoints fail.
+ *
+ * The members are not treated as endpoints: behind a load balancer they may all be unreachable, and trying them in turn
+ * would use up the deadline. They are queried concurrently, and only one with the saved cluster ID counts.
  */
 export class RememberedMembers {
   readonly #path: string;

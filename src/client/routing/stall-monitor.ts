@@ -56,7 +56,11 @@ interface Probe {
 
 /**
  * Fails over retryable calls, regardless of their deadlines, when a server is stalled, unreachable or no longer the
- * leader (docs/internals/decisions.md, "Probe-based failover").
+ * leader.
+ *
+ * A timeout cannot tell a frozen leader from a slow disk, and early retries add load to an overloaded cluster, so a
+ * stalled server is probed first. The probe is an RPC, because proxies answer HTTP/2 pings themselves and grpc-go
+ * penalizes frequent ones.
  */
 export class StallMonitor {
   readonly #table: ServerTable;

@@ -37,8 +37,9 @@ export interface DialTarget extends HostPort {
 }
 
 /**
- * Resolves host names through the operating system, whose lookups cannot be canceled and run only two at a time
- * (docs/internals/decisions.md, "One resolver").
+ * Resolves host names through the operating system, whose lookups cannot be canceled and run only two at a time. Each
+ * name therefore has one lookup in flight, so that a dead name cannot starve the others. c-ares has no such limit, but
+ * ignores nsswitch and macOS's scoped resolvers.
  */
 export class Resolver {
   readonly #lookUp: (host: string, family: number) => Promise<Addresses>;
