@@ -73,7 +73,7 @@ export class MemberChanges implements ClusterMembership {
 
   /**
    * Adds the server as a non-voter and promotes it once it has caught up, because a down or lagging voter could cost
-   * the cluster its quorum (Raft thesis §4.2.1, raft-wire §8.12).
+   * the cluster its quorum (Raft thesis §4.2.1, raft-wire §8.6).
    */
   async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;

@@ -181,7 +181,7 @@ function withPeer(
 
 /**
  * Returns why a message is invalid, or undefined if it is valid. Entries are validated before they are stored or
- * forwarded, because a malformed entry crashes Go peers and could take down the whole cluster (raft-wire §8.16).
+ * forwarded, because a malformed entry crashes Go peers and could take down the whole cluster (raft-wire §8.7).
  */
 function findMessageError(state: RaftState, message: RaftMessage): string | undefined {
   if (message.from === state.id) return "the sender has this node's ID";

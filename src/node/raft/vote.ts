@@ -42,7 +42,7 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
 
 /**
  * Handles PreVote. Granting a pre-vote is non-binding: it persists nothing, adopts no term and resets no timer
- * (raft-wire §8.8). A node that has already voted can still grant a pre-vote, unless its vote is still being written to
+ * (raft-wire §8.4). A node that has already voted can still grant a pre-vote, unless its vote is still being written to
  * disk. In that case the election is unfinished, and a new one would only disrupt it.
  */
 export function onPreVote(state: RaftState, request: PreVote): void {
@@ -145,7 +145,7 @@ function isElectable(state: RaftState, request: RequestVote | PreVote): boolean 
 
 /**
  * Whether this node has had contact with a leader other than the candidate within the election timeout (Raft thesis
- * §4.2.3; raft-wire §5, rule 2). Leaders are compared by address (raft-wire §8.8).
+ * §4.2.3; raft-wire §5, rule 2). Leaders are compared by address (raft-wire §8.4).
  */
 function hasOtherLeader(state: RaftState, { fromAddress }: RequestVote | PreVote): boolean {
   const leader = knownLeader(state);

@@ -26,7 +26,7 @@ import type { Allowance } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
 const limits = {
-  /** Maximum command bytes per entry. A larger command gets its own entry (raft-wire §8.19). */
+  /** Maximum command bytes per entry. A larger command gets its own entry (raft-wire §8.9). */
   entryBytesMax: 512 * 1024,
   /** Maximum commands per entry. An entry is applied in one step, which takes a few milliseconds at this size. */
   entryCommandsMax: 1024,

@@ -14,7 +14,7 @@ const limits = {
 /**
  * Advances the clock to an input's timestamp. A gap longer than the tick interval can explain means that this process
  * stalled (garbage collection, SIGSTOP or a suspended machine). Node.js then runs timers before reading pending
- * packets, so the stall must not count against other nodes (serf-wire §7.16):
+ * packets, so the stall must not count against other nodes:
  *
  *  - The deadlines of the current probe and of all suspicions are extended by the stall.
  *  - A stall of a full probe interval abandons the probe, because its ack may have been lost.

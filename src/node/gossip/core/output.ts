@@ -86,7 +86,7 @@ export type GossipEvent =
   /** This node refuted a claim that it is suspect, dead or left, or other incorrect state about itself. */
   | { readonly type: 'refuted'; readonly incarnation: number; readonly accuser: string }
   | { readonly type: 'memberSuspected'; readonly name: string; readonly from: string }
-  /** The member is reachable over TCP but not UDP (serf-wire §7.15). */
+  /** The member is reachable over TCP but not UDP. */
   | { readonly type: 'udpUnreachable'; readonly name: string }
   /** Another address claims the name of a known node. */
   | {

@@ -48,7 +48,7 @@ interface FramerOptions {
 /**
  * Finds the end of the single message that a stream carries in each direction. Only encrypted frames have a length
  * prefix, so the message is parsed incrementally. No byte is parsed twice, and memory is allocated only for data
- * already received (serf-wire §3.2, §7.17).
+ * already received (serf-wire §3.2).
  */
 export class StreamFramer {
   readonly #options: FramerOptions;

@@ -145,7 +145,7 @@ export class StreamServer {
     }
   }
 
-  /** Sends an error response. A peer can decrypt it only if it has this node's primary key (serf-wire §7.14). */
+  /** Sends an error response. A peer can decrypt it only if it has this node's primary key. */
   #respondWithError(socket: Socket, { message: error }: MokvError): void {
     socket.end(encodeStream({ type: 'errResp', error }, this.#options.keyring));
   }

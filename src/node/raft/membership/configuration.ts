@@ -22,7 +22,7 @@ export interface Server {
   readonly id: ServerId;
   /**
    * The RPC host:port. All nodes must spell it identically, because peers compare addresses as strings (raft-wire
-   * §8.11).
+   * §8.5).
    */
   readonly address: string;
   readonly suffrage: Suffrage;

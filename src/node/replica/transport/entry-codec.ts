@@ -40,7 +40,7 @@ export function fromEntryRecord(record: EntryRecord): Entry {
 /**
  * Returns why these entries are invalid in an AppendEntries request, or undefined. Checks for nil entries (which arrive
  * with index 0), gaps, decreasing terms, invalid configurations, and empty commands (Go mökv's state machine reads the
- * first byte unchecked). Each of these has crashed Go nodes or blocked their log (raft-wire §8.16), so both sent and
+ * first byte unchecked). Each of these has crashed Go nodes or blocked their log (raft-wire §8.7), so both sent and
  * received entries are validated.
  */
 export function findEntriesProblem(

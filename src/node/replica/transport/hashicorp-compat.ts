@@ -11,7 +11,7 @@ export function withGoBatchLimit(request: RaftRequest): RaftRequest {
 /**
  * Whether the response rejects entries for a reason other than a log or term mismatch, as a node does if it started
  * with an empty disk or was relocated. If the request was pipelined, this kind of rejection can permanently stop a
- * hashicorp/raft leader from sending entries (raft-wire §8.21).
+ * hashicorp/raft leader from sending entries (raft-wire §8.10).
  */
 export function mayBlockPipeline(request: RaftRequest, response: RaftResponse): boolean {
   if (request.type !== 'appendEntries' || response.type !== 'appendEntriesResponse') return false;

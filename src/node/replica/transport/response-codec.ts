@@ -211,7 +211,7 @@ function decodeEnvelope(header: Header & { readonly Term?: number }, request: Ra
   };
 }
 
-/** Replaces "%" because hashicorp/raft up to 1.7.3 uses error messages as format strings (raft-wire §8.18). */
+/** Replaces "%" because hashicorp/raft up to 1.7.3 uses error messages as format strings (raft-wire §8.8). */
 function errorText(reason: string): string {
   return reason.replaceAll('%', ' percent').slice(0, limits.errorTextMax);
 }

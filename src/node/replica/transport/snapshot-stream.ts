@@ -125,7 +125,7 @@ type ReadBody = (count: number) => Promise<Uint8Array | undefined>;
 
 /**
  * Streams an incoming snapshot with backpressure. It can be iterated only once. Call `drain` afterward to discard
- * unread bytes, because the next request follows on the same connection (raft-wire §8.6).
+ * unread bytes, because the next request follows on the same connection (raft-wire §8.3).
  */
 export class SnapshotBody implements AsyncIterable<Uint8Array> {
   readonly #read: ReadBody;

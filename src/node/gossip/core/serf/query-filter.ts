@@ -29,7 +29,7 @@ function matches({ name, members }: GossipState, filter: QueryFilter): boolean {
 
 /**
  * Whether the expression matches anywhere in the text, with Go's regexp semantics. Uses linear-time RE2 because the
- * expression is untrusted and a JavaScript RegExp could block this node for seconds (serf-wire §7.18). An invalid
+ * expression is untrusted and a JavaScript RegExp could block this node for seconds. An invalid
  * expression matches nothing.
  */
 export function hasMatch(expression: string, text: string): boolean {
