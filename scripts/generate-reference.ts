@@ -6,12 +6,14 @@ import { manPages } from './build/man-pages.ts';
 import { commandsPage } from './reference/commands.ts';
 import { configurationPage } from './reference/configuration.ts';
 import { exitCodesPage } from './reference/exit-codes.ts';
+import { limitsPage } from './reference/limits.ts';
 import { safetyChecksPage } from './reference/safety-checks.ts';
 
 const pages = {
   commands: await commandsPage(),
   configuration: configurationPage(),
   'exit-codes': exitCodesPage(),
+  limits: limitsPage(),
   'safety-checks': safetyChecksPage(),
 };
 

@@ -15,7 +15,7 @@ export interface Activity {
   start(lab: Lab, stack: AsyncDisposableStack): Promise<Started>;
 }
 
-/** A buffer that events add to, up to a cap in docs/reference/limits.md. */
+/** A buffer that events add to, up to a fixed cap. */
 interface CappedBuffer {
   readonly name: string;
   readonly bytesPerEvent: number;

@@ -5,7 +5,7 @@ import type { TextPosition } from '../../shared/formats/text.ts';
 import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
-const limits = {
+export const limits = {
   /**
    * Maximum config file size, far above any real config. Without a limit, a megabyte of brackets would take seconds to
    * parse.

@@ -16,7 +16,7 @@ import { readStamp, stampField } from './stamp.ts';
 import { defaultStateLimits } from './state-limits.ts';
 import type { Item } from './tree/items.ts';
 
-const limits = {
+export const limits = {
   /**
    * Session memory budgeted per client. `bytesMax` divided by this is the maximum number of clients with cached
    * responses (65,536 by default).

@@ -17,7 +17,7 @@ import type { Keyspace } from './keyspace.ts';
 import { ItemRange } from './tree/item-range.ts';
 import type { ItemsView } from './tree/items.ts';
 
-const limits = {
+export const limits = {
   /**
    * Maximum number of keys and history events that a transaction may visit, which bounds how long it blocks the event
    * loop. A range comparison visits every key in the range. Reading at a past revision visits every event since that

@@ -4,7 +4,7 @@ import type { PemSource } from '../formats/pem.ts';
 import { decodeText } from '../formats/text.ts';
 import { toFileError } from './file-error.ts';
 
-const limits = {
+export const limits = {
   /** Default file size limit. */
   bytesMax: 16 * 1024 * 1024,
   pemBytesMax: 1024 * 1024,

@@ -7,7 +7,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import type { FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 
-const limits = {
+export const limits = {
   /** Maximum file size in characters. It bounds memory use, since the parser doesn't stream. */
   charsMax: 4 * 1024 * 1024,
 } as const;

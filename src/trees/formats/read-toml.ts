@@ -5,7 +5,7 @@ import { checkKey } from '../../shared/keys/check-key.ts';
 import { foldersOf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 
-const limits = {
+export const limits = {
   /** Maximum file size in characters. It bounds memory use: the syntax tree needs up to 500 bytes per character. */
   charsMax: 1024 * 1024,
 } as const;

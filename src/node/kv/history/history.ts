@@ -50,7 +50,7 @@ export function noHistory(revision: number): HistoryView {
 }
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
-const limits = {
+export const limits = {
   /**
    * Maximum number of revisions in the history. Scales up proportionally if the history size limit exceeds the default.
    */

@@ -15,7 +15,7 @@ import {
 import { RetainedVersions } from './retained-versions.ts';
 
 /** These limits affect replicated state, so changing them requires a new cluster version. */
-const limits = {
+export const limits = {
   /** Maximum number of retention rules. Kept low because every write is matched against every rule. */
   rulesMax: 64,
   defaultDeletedMs: 30 * 24 * 3600 * 1000,

@@ -27,7 +27,7 @@ import { RateLimit } from '../../server/http2/abuse-limits.ts';
 import { checkJoiner, clockSkewMsMax, decideRedemption, requireUsable } from './redemption.ts';
 import { Roster, type RosterParts } from './roster.ts';
 
-const limits = {
+export const limits = {
   ttlMsDefault: 3600_000,
   /** Certificates expire on whole seconds. */
   ttlMsMin: 1000,

@@ -23,7 +23,7 @@ import { findRevocation } from '../access/users/revoked-certificates.ts';
 import type { AuditedCaller, AuditObject } from '../audit.ts';
 import type { AccessState } from './subject-changes.ts';
 
-const limits = {
+export const limits = {
   /** A restore sends all revocations in one command, at up to 130 bytes each. */
   revocationsMax: 20_000,
   /** Shorter lists keep their expired entries, because pruning by a clock that is ahead would lift revocations. */

@@ -39,7 +39,7 @@ import {
 import { setTokenAuth } from './token-switch.ts';
 import { oldIssuerWarnings, signForUser, type UserSigner } from './user-certificates.ts';
 
-const limits = {
+export const limits = {
   passwordBytesMax: 256,
   /** Shorter passwords produce a warning but are accepted, because existing etcd clients may already use them. */
   passwordCharsMin: 12,

@@ -15,7 +15,7 @@ import { etcdMethod } from './method.ts';
 import { toLeaseIdOrAlias } from './operations.ts';
 import { SharedRenewals } from './shared-renewals.ts';
 
-const limits = {
+export const limits = {
   /** TTL bounds in seconds, as in etcd. Shorter TTLs are raised to the minimum. */
   ttlMin: 2,
   ttlMax: 9_000_000_000,

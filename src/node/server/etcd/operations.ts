@@ -19,7 +19,7 @@ import { checkTransaction, tooManyOperations } from './transaction-rules.ts';
 
 // Validates KV requests as etcd does and converts them to store operations. Invalid requests throw INVALID_ARGUMENT.
 
-const limits = {
+export const limits = {
   /** Maximum transaction nesting depth, well below the log decoder's limit. */
   depthMax: 32,
 } as const;

@@ -10,7 +10,7 @@ import { etcdError } from './errors.ts';
 
 // The rules that apply to an etcd transaction as a whole: its total size, and which writes it may combine.
 
-const limits = {
+export const limits = {
   /** Maximum operations and nested comparisons. Each entry of a full list can be a guarded write, as Dapr sends. */
   partsMax: 3 * sizes.txnListMax,
   /**

@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { JsonScanner } from '../../../shared/formats/json-scanner.ts';
 
-const limits = {
+export const limits = {
   /** Maximum size of one JSON request. The largest valid etcd request is 2 MiB when base64-encoded. */
   objectBytesMax: 4 * 1024 * 1024,
   /**

@@ -8,7 +8,7 @@ import type { Reservation, Share } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
 import type { TransportCall } from './transport-call.ts';
 
-const limits = {
+export const limits = {
   /** High-water mark for bytes that the client has not read. May be exceeded by one message. */
   unreadBytesMax: 256 * 1024,
   /** A client that reads nothing for this long counts as stalled, even without memory pressure. */

@@ -9,7 +9,7 @@ import { expectOutcome, leaseNotFound } from '../store/outcomes.ts';
 import { revocation } from '../store/store-leases.ts';
 import type { StoreService } from '../store/store-service.ts';
 
-const limits = {
+export const limits = {
   ttlMsMin: 1000,
   /** One year. */
   ttlMsMax: 365 * 24 * 3600 * 1000,

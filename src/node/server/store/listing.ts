@@ -19,7 +19,7 @@ import type { NamedRange } from './key-access.ts';
 import type { ReadPermission } from './key-permissions.ts';
 import type { Age } from './store-reads.ts';
 
-const limits = {
+export const limits = {
   patternBytesMax: 1024,
   /**
    * Maximum length of the text to search for in values. V8's substring search is linear only up to about this length.

@@ -6,7 +6,7 @@ import { formatSessionName } from '../../kv/separate-sessions.ts';
 import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 
-const limits = {
+export const limits = {
   clientNameBytesMax: 64,
   /** Maximum sessions in one response. */
   listMax: 1000,

@@ -8,7 +8,7 @@ import type { AuthorFields } from '../../kv/stamp.ts';
 import { invalid } from '../errors.ts';
 import type { WatchLimits } from '../memory/client-memory.ts';
 
-const limits = {
+export const limits = {
   /** Ten years. */
   ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
   /**

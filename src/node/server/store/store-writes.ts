@@ -28,7 +28,7 @@ const extraRenewalsMax = 1024;
  * single state machine step. Larger deletes are rejected rather than applied without retention, which would make an
  * accidental mass deletion unrecoverable.
  */
-const retainedDeletionsMax = 10_000;
+export const retainedDeletionsMax = 10_000;
 
 /** Receives a write's result. Exactly one method is called, once. */
 export interface WriteListener {

@@ -8,7 +8,7 @@ import type { Caller } from '../../store/key-access.ts';
 import { itemBytesOf, resultBytesOf, txnTooLarge } from '../responses.ts';
 import { type ExecutorFactory, executeAll } from './operation-executor.ts';
 
-const limits = {
+export const limits = {
   /** Maximum operations per Batch or Pipeline message. */
   operationsMax: 1000,
   /** Maximum response size, below the gRPC client default of 4 MiB. */
