@@ -21,7 +21,7 @@ const unreachable = [
 /** Warnings that an agent logs when it leaves. */
 const leaving = [/Serf shutdown detected/, /use of closed network connection/];
 const undecipherable =
-  /error joining|No installed keys could decrypt|[Rr]emote state is (not )?encrypted/;
+  /error joining|[Nn]o installed keys could decrypt|[Rr]emote state is (not )?encrypted/;
 
 const whatGo = `${what} of version 0.10`;
 const hasGoAgent = hasGo(whatGo) && hasGoModules(goDirectory, whatGo);
