@@ -6,7 +6,6 @@ import {
   toRecoverable,
 } from '../../../node/start/offline/recover-data.ts';
 import { checkDirectory } from '../../../node/storage/check-access.ts';
-import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
@@ -105,9 +104,7 @@ async function warnIfRaised(
   await printWarning(
     run,
     `the new cluster needs mokv ${needed} or later, so it cannot go back to ${old}`,
-    (before ?? 0) < clusterVersions.trust
-      ? `to stay on ${old}, recover with that release`
-      : 'to keep the cluster version, set MOKV_HOLD_VERSION=true for this command and for the node',
+    'to keep the cluster version, set MOKV_HOLD_VERSION=true for this command and for the node',
   );
 }
 
