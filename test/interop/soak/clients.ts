@@ -76,7 +76,7 @@ async function installJetcd(what: string) {
 export async function jetcdProgram(what: string, file: string): Promise<Program | undefined> {
   if (!hasProgram('javac', what, '-version') || !hasProgram('mvn', what, '-v')) return undefined;
   const pom = source('java/pom.xml');
-  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
   const env = { ...process.env, MAVEN_OPTS: [process.env.MAVEN_OPTS, ...lightJava].join(' ') };
   const jars = await cachedInstall(what, await readFile(pom, 'utf8'), (directory) =>
     run('mvn', ['-B', '-q', '-f', pom, goal, `-DoutputDirectory=${directory}`], { env }),
