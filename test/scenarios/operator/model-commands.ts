@@ -19,6 +19,7 @@ import {
   type RotationCommand,
 } from '../../../src/shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { completeStatus } from '../../support/client/complete-status.ts';
 import { callerNamed } from '../../support/server/fake-ports.ts';
 import type { Advice, ChangeOutcome } from './fleet.ts';
 import type { ModelCluster, ModelMachine } from './model-cluster.ts';
@@ -167,7 +168,13 @@ export async function doctor(cluster: ModelCluster, on: ModelMachine): Promise<A
     status: cluster.poolOf(source).includes(one) ? 'alive' : 'failed',
   }));
   const pool = mokv.v1.MembersResponse.create({ nodeId: source.name, encrypted: true, members });
-  const view = { status, nodes, pool, failures: new Map(failures), now: Date.now() };
+  const view = {
+    status: completeStatus(status),
+    nodes,
+    pool,
+    failures: new Map(failures),
+    now: Date.now(),
+  };
   return assess({ ...view, trustsClusterCa: true }).findings.map(
     ({ code, subjects = [], fix }) => ({
       code,

@@ -123,6 +123,7 @@ export async function startModelNode(
         role: around.leader() === id ? 'leader' : 'follower',
         leaderId: around.leader() ?? '',
         ready: around.leader() !== undefined,
+        notReadyReason: around.leader() === undefined ? 'no-leader' : null,
         managed: true,
         alarms: alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
         servers: around.memberNames().map((name) => ({ id: name, addr: name, voter: true })),
