@@ -204,7 +204,7 @@ describe.skipIf(!isPossible)('a release in place of etcd', { timeout: 300_000 },
   }
 
   async function uninstall(): Promise<void> {
-    await cluster.helm('uninstall etcd --cascade=foreground --wait');
+    await cluster.helm('uninstall etcd --cascade=foreground');
     await cluster.kubectl('wait --for=delete --timeout=5m statefulset/etcd');
     expect(cluster.kubelet.nodes()).toEqual([]);
   }
