@@ -34,7 +34,7 @@ it.each([
   [
     'the leader is older',
     { n1: undefined, n2: ['n2'] },
-    { members: ['n2'], unreachable: [], release: '0.4.0' },
+    { members: ['n2'], unreachable: [], release: '0.6.0' },
   ],
 ])('finds the hold if %s', (_, known, hold) => {
   expect(versionHoldOf(viewOf(known))).toEqual(hold);

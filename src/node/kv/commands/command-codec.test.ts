@@ -194,7 +194,7 @@ describe('malformed entries', () => {
     ['empty input', '', 'empty entry'],
     ['a future format version', '03', 'unknown command format 3'],
     ['a truncated key', '000a0561', 'malformed command: index out of range: 2 + 5 > 3'],
-    ['an unterminated length', '02ffffffffffff', 'malformed command: invalid length encoding'],
+    ['an unterminated tag', '02ffffffffffff', 'malformed command: invalid tag encoding'],
     ['a set without a key', '00', 'empty key'],
   ])('are rejected as a whole: %s', (_, bytes, reason) => {
     expect(decodeCommands(Buffer.from(bytes, 'hex')).commands).toEqual([

@@ -122,7 +122,7 @@ describe('mokv.v1.Cluster', () => {
       nodeVersion: process.version,
       // The resolver is shared with the other tests in this process.
       lookups: { failed: expect.any(Array) },
-      versionHold: { members: [], release: '0.1.0' },
+      versionHold: { members: [], release: '0.6.0' },
       clusterVersionMax: clusterVersions.current,
       gossipKeys: { fingerprints: ['0123456789abcdef'] },
       auditFailure: '',
