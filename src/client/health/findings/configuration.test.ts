@@ -24,6 +24,23 @@ it.each([
   expect(found.find(({ what }) => what.includes('election timeouts'))?.evidence).toBe(evidence);
 });
 
+it.each([
+  ['0.6.0', '0.7.0', 'notice', 'one node at a time'],
+  ['0.4.0', '0.6.0', 'notice', 'one node at a time'],
+  ['0.5.0', '0.7.0', 'warning', 'stop every node'],
+])('advises how to finish an upgrade from %s to %s', (from, to, severity, fix) => {
+  const servers = ids.map((id) => ({ id, addr: `${id}:1`, voter: true }));
+  const answers = [to, from, from].map(
+    (version, at) => new mokv.v1.StatusResponse({ nodeId: `n${at + 1}`, version, servers }),
+  );
+  const [status = expect.unreachable()] = answers;
+  const nodes = new Map(answers.map((one) => [one.nodeId, one]));
+  const { findings } = assess({ status, nodes, pool: undefined, now: 0 });
+  expect(findings.filter(({ code }) => code === 'mixed-versions')).toMatchObject([
+    { severity, subjects: ['n2', 'n3'], fix: expect.stringContaining(fix) },
+  ]);
+});
+
 it('notes differing audited prefixes, ignoring their order and nodes that do not report them', () => {
   const audited = [
     { reads: ['a', 'b'], writes: ['*'] },

@@ -1,3 +1,4 @@
+import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
@@ -33,16 +34,23 @@ function* versionFindings({ members }: HealthContext): Findings {
   );
   const { groups } = computeAgreement(new Map(known.map((one) => [one.id, buildText(one)])));
   if (groups.length < 2) return;
-  const isOld = (version: string): boolean =>
-    known.some((other) => other.version.localeCompare(version, 'en', { numeric: true }) > 0);
+  const isOld = (version: string): boolean => known.some((one) => isNewer(one.version, version));
+  const oldest = oldestReleaseFor();
+  const isUnsupported = isOld(oldest) && known.some(({ version }) => isNewer(oldest, version));
   yield {
     code: 'mixed-versions',
-    severity: 'notice',
+    severity: isUnsupported ? 'warning' : 'notice',
     subjects: known.flatMap(({ id, version }) => (isOld(version) ? id : [])),
     what: 'the nodes run different versions',
     evidence: formatGroups(groups),
-    fix: 'finish the upgrade one node at a time, with the leader last',
+    fix: isUnsupported
+      ? `a rolling upgrade from before ${oldest} is not supported: stop every node, upgrade the rest, and start them all`
+      : 'finish the upgrade one node at a time, with the leader last',
   };
+}
+
+function isNewer(version: string, other: string): boolean {
+  return version.localeCompare(other, 'en', { numeric: true }) > 0;
 }
 
 /**
