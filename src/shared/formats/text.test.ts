@@ -42,11 +42,11 @@ it('strips BOMs from concatenated files, and accepts very short files', () => {
 const nulBytes = 'the line contains NUL bytes, like UTF-32 or UTF-16 without a byte-order mark';
 
 it.each([
-  ['gzip', gzipSync('a'), 'f:1: the line is not valid UTF-8'],
+  ['gzip', gzipSync('a'), 'f:1: the input is gzip-compressed'],
   ['Latin-1', latin1('a\r\nb: café\n'), 'f:2: the line is not valid UTF-8'],
   ['truncated UTF-8', Buffer.from('a\né').subarray(0, -1), 'f:2: the line is not valid UTF-8'],
   ['truncated UTF-16', utf16('\uFEFFa\n😀').subarray(0, -2), 'f is not valid UTF-16'],
-  ['UTF-16LE without a mark', utf16('a: b\n'), `f:1: ${nulBytes}`],
+  ['UTF-16LE without a mark', utf16('a: é\n'), `f:1: ${nulBytes}`],
   ['UTF-16BE without a mark', utf16('a: b\n').swap16(), `f:1: ${nulBytes}`],
   ['UTF-16 after UTF-8', Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]), `f:2: ${nulBytes}`],
   ['UTF-32', utf16('\uFEFF\0a\0b\0'), `f:1: ${nulBytes}`],

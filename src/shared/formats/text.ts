@@ -106,6 +106,11 @@ class LineDecoder {
     this.#held = all.subarray(bytes.length);
     if (this.#decoder === undefined) {
       if (bytes.length === 0) return '';
+      if (all[0] === 0x1f && all[1] === 0x8b)
+        throw this.#lineError(
+          'the input is gzip-compressed',
+          "decompress it with 'gunzip' or 'zcat'",
+        );
       rejectEtcdDatabase(all, this.#source);
       const encoding = encodingOf(all);
       // Invalid UTF-8 is rejected line by line, because a comment may have it.
@@ -123,14 +128,14 @@ class LineDecoder {
   #checked(text: string): string {
     // Concatenated files can have a BOM at the start of any line.
     const line = text.startsWith('\uFEFF') && !this.#isWithinLine ? text.slice(1) : text;
-    const isInvalid = this.#hasInvalidBytes && line.includes('\uFFFD');
-    if (isInvalid && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
-      throw this.#lineError('the line is not valid UTF-8', encodingHint);
-    }
     // UTF-16 without a BOM can be valid UTF-8. Windows PowerShell's >> appends it to a file of any encoding.
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
       const what = 'the line contains NUL bytes, like UTF-32 or UTF-16 without a byte-order mark';
-      throw this.#lineError(what, encodingHint);
+      throw this.#lineError(what, "save it as UTF-8, as with 'iconv -f UTF-16LE -t UTF-8'");
+    }
+    const isInvalid = this.#hasInvalidBytes && line.includes('\uFFFD');
+    if (isInvalid && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
+      throw this.#lineError('the line is not valid UTF-8', encodingHint);
     }
     this.#isWithinLine = !line.endsWith('\n') && !line.endsWith('\r');
     if (!this.#isWithinLine) this.#number += 1;

@@ -136,3 +136,8 @@ it.each(['yaml', 'toml', 'properties', 'mokv'] as const)(
     );
   },
 );
+
+it('does not read .properties as Latin-1 if a byte-order mark says UTF-8', async () => {
+  const bytes = Buffer.from('\xef\xbb\xbfname=Jos\xe9\n', 'latin1');
+  await expect(read(bytes, properties)).rejects.toThrow('the line is not valid UTF-8');
+});

@@ -24,8 +24,9 @@ export async function readProperties(
   content: FileContent,
 ): Promise<void> {
   const bytes = Buffer.concat(await readChunks(input, limits.charsMax));
-  // Fall back to ISO-8859-1, as Java resource bundles do.
-  const isLatin1 = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !bytes.includes(0);
+  // Fall back to ISO-8859-1, as Java resource bundles do, unless a BOM names the encoding.
+  const hasBom = encodingOf(bytes) !== 'utf-8' || bytes.toString('utf8', 0, 3) === '\uFEFF';
+  const isLatin1 = !hasBom && !isUtf8(bytes) && !bytes.includes(0);
   if (isLatin1) content.notes.push('the file is not valid UTF-8, so it is read as ISO-8859-1');
   const chunks = [isLatin1 ? Buffer.from(bytes.toString('latin1')) : bytes];
   const text = await readText({ ...input, chunks });
