@@ -39,12 +39,7 @@ it('loads no server, dashboard or parser code for `mokv get`', async () => {
   expect(modules).toContain('src/client/kv-client.ts');
   expect(startingWith(Object.values(heavyCode).flat(), modules)).toEqual([]);
   // An allow list, so that a new dependency is noticed too.
-  expect(packagesOf(modules)).toEqual([
-    '@protobufjs',
-    'commander',
-    'fastest-levenshtein',
-    'protobufjs',
-  ]);
+  expect(packagesOf(modules)).toEqual(['commander', 'fastest-levenshtein', 'protobufjs']);
 });
 
 it.each([
