@@ -3,8 +3,7 @@
  * have the ID yet sends the `unknown` placeholder and reads the ID from the response headers.
  *
  * A follower does not forward a call that has the `name` header to the leader. To allow forwarding, the client sends
- * the ID in the `forwardName` header instead. It never sends both, because nodes of release 0.2 only forward calls
- * without the `name` header.
+ * the ID in the `forwardName` header instead.
  */
 export const clusterHeader = {
   name: 'mokv-cluster-id',

@@ -2,7 +2,7 @@ import type { Validity } from '../shared/net/certificate-validity.ts';
 
 /**
  * A token doesn't reveal its owner or expiry. A client that wants to know them adds this header to any call, and the
- * server answers in a response header of the same name, even for an expired token. Servers of 0.3 and earlier don't.
+ * server answers in a response header of the same name, even for an expired token.
  */
 export const tokenInfoHeader = 'mokv-token-info';
 

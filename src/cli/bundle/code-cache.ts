@@ -39,7 +39,7 @@ interface Compiled {
  * On-disk cache of V8 bytecode. Node's built-in compile cache saves a script's bytecode before the script runs, which
  * omits all lazily compiled functions. This cache saves the bytecode afterwards, to include them. A cache miss saves
  * all loaded scripts again, so the first run of each command adds the functions that the command uses. A startup
- * snapshot is no alternative, because it cannot include node:tls or node:http2.
+ * snapshot would not work, because it cannot include node:tls or node:http2.
  */
 export class CodeCache {
   readonly #engine = engineId();

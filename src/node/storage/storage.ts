@@ -191,7 +191,7 @@ function requiredVersion({ hardState, resetTo, entries }: Omit<Write, 'sequence'
   let version: number = clusterVersions.first;
   for (const cluster of [hardState?.cluster, resetTo?.cluster]) {
     // Require at least the cluster version that introduced cluster IDs. A founding member stores its cluster ID before
-    // any log entry contains it, and release 0.1 would discard the stored ID.
+    // any log entry contains it, and a directory of format 1 has no place for it.
     if (cluster !== undefined) version = Math.max(version, cluster.version, clusterVersions.withId);
   }
   for (const { type, data } of entries) {

@@ -126,7 +126,6 @@ would block it. That is decided here, because --reuse-values keeps the default o
   {{- $_ := set $config "backup-dir" (ternary "/var/lib/mokv/backups" "/var/backups/mokv" (empty .Values.backup.volume)) -}}
   {{- $_ := set $config "backup-every" .Values.backup.every -}}
   {{- $_ := set $config "backup-keep" .Values.backup.keep -}}
-  {{- /* Only if set, because images of 0.5 and earlier reject the key. */ -}}
   {{- with .Values.backup.keepDaily }}{{ $_ := set $config "backup-keep-daily" . }}{{ end -}}
 {{- end -}}
 {{- $fixed := dict

@@ -237,10 +237,7 @@ function statusResponse(
     clusterVersionMax: clusterVersions.current,
     versionHold: {
       members: [...raft.versionHolders],
-      // A single node has an ID even at the first version, and release 0.1 cannot open its data.
-      release: oldestReleaseFor(
-        raft.cluster && Math.max(raft.cluster.version, clusterVersions.withId),
-      ),
+      release: oldestReleaseFor(raft.cluster?.version),
     },
     blank: raft.isBlank,
     electionTimeoutMs: raft.electionTimeoutMs,
