@@ -1,4 +1,4 @@
-import type { Writer } from 'protobufjs/minimal.js';
+import protobuf, { type Writer } from 'protobufjs/minimal.js';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { bufferOf } from '../shared/keys/byte-string.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
@@ -20,7 +20,7 @@ export interface Method<RequestShape, Request, ResponseShape, Response> {
 }
 
 export interface MessageType<Shape, Message> {
-  encode(message: Shape): Writer;
+  encode(message: Shape, writer?: Writer): Writer;
   decode(reader: StrictReader): Message;
 }
 
@@ -316,6 +316,19 @@ function streaming(sides: { requestStream?: true; responseStream?: true }): type
   return (path, request, response) => ({ ...method(path, request, response), ...sides });
 }
 
+/**
+ * The last writer, until it is garbage collected. A new one reallocates its buffer twice for a large value, which
+ * then takes several times as long to encode.
+ */
+let idleWriter: WeakRef<Writer> | undefined;
+
 function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {
-  return bufferOf(type.encode(message).finish());
+  const known = idleWriter;
+  const reused = known?.deref();
+  const writer = reused?.reset() ?? protobuf.Writer.create();
+  // A writer whose encoder throws is left in the middle of a message, and must not be reused.
+  idleWriter = undefined;
+  const bytes = type.encode(message, writer).finish();
+  idleWriter = reused ? known : new WeakRef(writer);
+  return bufferOf(bytes);
 }
