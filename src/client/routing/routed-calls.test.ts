@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
@@ -174,8 +174,17 @@ describe('a read whose last attempt is cut off by the deadline', () => {
   const busy = new MokvError('RESOURCE_EXHAUSTED', 'too many lists', { hint: 'wait' });
 
   it.each([unverified, busy])('reports the $code errors that used up its time', async (refusal) => {
-    const deadline = Date.now() + 2000;
     context.server(1).stop();
+    // Occupy its port without listening, so that another test's server cannot get it.
+    const local = {
+      localAddress: '127.0.0.1',
+      localPort: parseEndpoint(context.server(1).endpoint).port,
+    };
+    const holder = connect({ ...parseEndpoint(context.server(0).endpoint), ...local });
+    onTestFinished(() => void holder.destroy());
+    await once(holder, 'connect');
+    holder.on('error', () => {}); // the server resets it when it stops
+    const deadline = Date.now() + 2000;
     // The backoff between passes is shorter than this, so the last attempt gets no response.
     const silentFrom = deadline - 650;
     context.server(0).behavior = () => (Date.now() < silentFrom ? refusal : 'hang');
