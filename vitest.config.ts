@@ -71,6 +71,15 @@ const fullLength = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 't
 /** Single-module tests that need an external program, such as openssl or zsh. */
 const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
+/** System tests that only `.ci/run --full` has time for. `npm test` has in-process tests of these features. */
+const slowFrontEnds = [
+  'test/system/{repl,tui}/*.test.ts',
+  'test/system/cli/{administration,bench,dev,diagnosis,hints-*,node-in-a-terminal,watch-txn-batch}.test.ts',
+  'test/system/cluster/gossip-commands.test.ts',
+  'test/system/node/check-config.test.ts',
+  'test/system/supervisor/process-trees.test.ts',
+];
+
 const withEtcd = 'test/interop/{etcd/*,manual/first-cluster}.test.ts';
 
 /** The slowest files start first, so that all workers finish at about the same time. */
@@ -87,6 +96,8 @@ const firstFiles = [
   ].map((name) => `/${name}.test.ts`),
   '/test/interop/etcd-applications/suites.',
   '/test/e2e/',
+  '/test/compat/stored-data.',
+  '/test/system/keys/leader-crashes.',
   '/test/compat/upgrade.',
   '/test/compat/rollback.',
   '/test/interop/etcd/clientv3.',
@@ -132,15 +143,17 @@ export default defineConfig({
       project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
       project('e2e', { ...realProcesses, ...sharedWorkers }, ['test/e2e/**/*.test.ts']),
       // Additional projects run by `.ci/run`.
-      project('long', fullLength, shortenedTests),
       project('long-sim', simulation, ['test/sim/long/*.test.ts']),
-      project('system', { ...realProcesses, ...sharedWorkers }, [
-        'test/system/**/*.test.ts',
-        'test/compat/*.test.ts',
-        colocatedInteropTests,
-      ]),
+      project(
+        'system',
+        { ...realProcesses, ...sharedWorkers },
+        ['test/system/**/*.test.ts', 'test/compat/*.test.ts', colocatedInteropTests],
+        slowFrontEnds,
+      ),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
+      project('long', fullLength, shortenedTests),
+      project('front-ends', { ...realProcesses, ...sharedWorkers }, slowFrontEnds),
       project('memory', { ...realProcesses, ...sharedWorkers }, ['test/{leaks,memory}/*.test.ts']),
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
     ],
