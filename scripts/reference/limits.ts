@@ -7,6 +7,7 @@ import { defaultStateLimits } from '../../src/node/kv/state-limits.ts';
 import { subjectsBytesMax } from '../../src/node/kv/subjects.ts';
 import { limits as transaction } from '../../src/node/kv/transaction.ts';
 import { limits as invitations } from '../../src/node/membership/invitations/invitation-service.ts';
+import { clockSkewMsMax } from '../../src/node/membership/invitations/redemption.ts';
 import { computeBudget } from '../../src/node/runtime/memory/budget.ts';
 import { limits as revocations } from '../../src/node/server/administration/revocation-changes.ts';
 import { limits as users } from '../../src/node/server/administration/subject-service.ts';
@@ -27,8 +28,10 @@ import { retainedDeletionsMax } from '../../src/node/server/store/store-writes.t
 import { waitMs } from '../../src/node/server/store/timeout-queue.ts';
 import { documentCharsMax } from '../../src/shared/files/input.ts';
 import { limits as smallFiles } from '../../src/shared/files/small-file.ts';
+import { limits as text } from '../../src/shared/formats/text.ts';
 import { limits as sizes } from '../../src/shared/keys/size-limits.ts';
 import { count } from '../../src/shared/text/quantity.ts';
+import { limits as templates } from '../../src/supervisor/templates/step-budget.ts';
 import { limits as properties } from '../../src/trees/formats/read-properties.ts';
 import { limits as toml } from '../../src/trees/formats/read-toml.ts';
 import { code, table } from './markdown.ts';
@@ -132,6 +135,7 @@ ${table(
       'Invitations',
       `${number(invitations.unusedMax)} unused, each valid for up to ${duration(invitations.ttlMsMax)}`,
     ],
+    ['Clock skew of an invited node', duration(clockSkewMsMax)],
     ['Request without credentials', bytes(unauthenticated.requestBytesMax)],
     ['Failed logins per connection', number(unauthenticated.failedLoginsMax)],
     ['Time to authenticate after a rejection', duration(unauthenticated.deadlineMs)],
@@ -151,8 +155,10 @@ ${table(
     ['CRL, policy or contexts file', bytes(smallFiles.bytesMax)],
     ['`apply`, `diff` or `txn` document', characters(documentCharsMax)],
     ['Keys for `apply` or `diff`', number(sizes.fileKeysMax)],
+    ['Line of an `import`, a `batch` or a script', characters(text.lineCharsMax)],
     ['`.properties`', characters(properties.charsMax)],
     ['TOML', characters(toml.charsMax)],
+    ['Template of `mokv run`', `${number(templates.stepsMax)} tags, loop iterations and lookups`],
   ],
 )}
 

@@ -5,9 +5,7 @@ import type { Leadership, RaftState } from './state.ts';
 import { beginTransfer } from './transfer.ts';
 
 const limits = {
-  /**
-   * Election timeouts between two of this node's handovers. An attempt blocks writes even if it fails.
-   */
+  /** Election timeouts between two of this node's handovers. An attempt blocks writes even if it fails. */
   retryTimeouts: 10,
   /** Each handover for priority multiplies the wait for the next by this: 30 s, 2 min, 8 min. */
   backoffFactor: 4,

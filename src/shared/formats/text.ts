@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { type ErrorCode, MokvError } from '../errors.ts';
 
-const limits = {
+export const limits = {
   /** Maximum line length. The limit is high because a whole JSON document may be on one line. */
   lineCharsMax: 32 * 1024 * 1024,
   pieceChars: 1024 * 1024,

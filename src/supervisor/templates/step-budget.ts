@@ -5,7 +5,7 @@ import { wrapFilters, wrapOperators } from './wrap-liquid.ts';
 // Limits template rendering, since a key's value can control a loop bound. The limit counts steps rather than time, so
 // results don't depend on machine load.
 
-const limits = {
+export const limits = {
   /**
    * Maximum steps (tags, loop iterations, lookups) per render. At the 400 to 1,000 ns per step measured on a small
    * cloud VM, this is 16 to 40 s of rendering, and still at least 5 s on a machine three times as fast.
