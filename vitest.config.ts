@@ -71,16 +71,22 @@ const fullLength = { ...simulation, env: { ...oneProcess.env, MOKV_TEST_LONG: 't
 /** Single-module tests that need an external program, such as openssl or zsh. */
 const colocatedInteropTests = 'src/**/*.interop.test.ts';
 
-/** System tests that only `.ci/run --full` has time for. `npm test` has in-process tests of these features. */
-const slowFrontEnds = [
+/** System tests that only `.ci/run --full` has time for. The gate covers their features in process or by simulation. */
+const longSystemTests = [
   'test/system/{repl,tui}/*.test.ts',
-  'test/system/cli/{administration,bench,dev,diagnosis,hints-*,node-in-a-terminal,watch-txn-batch}.test.ts',
-  'test/system/cluster/gossip-commands.test.ts',
+  'test/system/cli/{administration,bench,dev,diagnosis,hints-*,node-in-a-terminal}.test.ts',
+  'test/system/cli/{example-scripts,get-set-list-delete,watch-txn-batch}.test.ts',
+  'test/system/client/clocks.test.ts',
+  'test/system/cluster/{address-changes,advertised-addresses,own-address}.test.ts',
+  'test/system/cluster/{gossip-commands,leadership,operator-history,removed-nodes,sites}.test.ts',
+  'test/system/keys/leader-transfers.test.ts',
   'test/system/node/check-config.test.ts',
-  'test/system/supervisor/process-trees.test.ts',
+  'test/system/security/{certificate-reload,differing-policies}.test.ts',
+  'test/system/storage/{backups,slow-disks}.test.ts',
+  'test/system/supervisor/{output-files,process-trees,run}.test.ts',
 ];
 
-const withEtcd = 'test/interop/{etcd/*,manual/first-cluster}.test.ts';
+const withEtcd = 'test/interop/etcd/*.test.ts';
 
 /** The slowest files start first, so that all workers finish at about the same time. */
 const firstFiles = [
@@ -96,6 +102,7 @@ const firstFiles = [
   ].map((name) => `/${name}.test.ts`),
   '/test/interop/etcd-applications/suites.',
   '/test/e2e/',
+  '/test/system/cluster/leadership.',
   '/test/compat/stored-data.',
   '/test/system/keys/leader-crashes.',
   '/test/compat/upgrade.',
@@ -148,12 +155,12 @@ export default defineConfig({
         'system',
         { ...realProcesses, ...sharedWorkers },
         ['test/system/**/*.test.ts', 'test/compat/*.test.ts', colocatedInteropTests],
-        slowFrontEnds,
+        longSystemTests,
       ),
       project('etcd', realProcesses, [withEtcd]),
       // Additional projects run by `.ci/run --full`.
       project('long', fullLength, shortenedTests),
-      project('front-ends', { ...realProcesses, ...sharedWorkers }, slowFrontEnds),
+      project('long-system', { ...realProcesses, ...sharedWorkers }, longSystemTests),
       project('memory', { ...realProcesses, ...sharedWorkers }, ['test/{leaks,memory}/*.test.ts']),
       project('ecosystem', realProcesses, ['test/interop/**/*.test.ts'], [withEtcd]),
     ],

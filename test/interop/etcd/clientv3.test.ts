@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { until } from '../../support/poll.ts';
+import { isFullRun } from '../../support/run-length.ts';
 import { testSeed } from '../../support/seeded-random.ts';
 import {
   type Cluster,
@@ -18,6 +19,8 @@ import {
 import { buildMs, etcdProgram, hasEtcdPrograms } from './programs.ts';
 
 const passed = { code: 0, complaints: '' };
+/** With only one reference, the comparisons would copy its bugs. The gate has no time to build a second one. */
+const references = isFullRun ? (['etcd 3.6', 'etcd'] as const) : (['etcd'] as const);
 
 describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three nodes", () => {
   let program: string;
@@ -26,7 +29,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   let downNodes: readonly ClusterNode[] = [];
   /** A failure leaves the stores in an unknown state, so the next scenario starts new clusters. */
   let isDirty = false;
-  let reference: 'etcd' | 'etcd 3.6' = 'etcd 3.6';
+  let reference: (typeof references)[number] = references[0];
 
   beforeAll(async () => {
     program = await etcdProgram('clientv3');
@@ -35,9 +38,8 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
 
   afterAll(stopClusters);
 
-  // The comparisons run first because both stores must have the same history. With only one reference, they would copy
-  // its bugs.
-  describe.for(['etcd 3.6', 'etcd'] as const)('matches the responses of %s', (server) => {
+  // The comparisons run first because both stores must have the same history.
+  describe.for([...references])('matches the responses of %s', (server) => {
     beforeAll(() => {
       isDirty ||= server !== reference;
       reference = server;

@@ -18,7 +18,7 @@ export const buildMs = 900_000;
 
 /** Whether the programs can be built here. */
 export function hasEtcdPrograms(what: string): boolean {
-  return hasGo(what) && [goDirectory, olderDirectory].every((each) => hasGoModules(each, what));
+  return hasGo(what) && hasGoModules(goDirectory, what);
 }
 
 /** The path of the program, which is built first unless it is up to date. */

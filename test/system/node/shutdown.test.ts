@@ -5,6 +5,8 @@ import { until } from '../../support/poll.ts';
 import { KeyCluster } from '../../support/processes/key-cluster.ts';
 import { startStableNodes } from '../../support/processes/node-clusters.ts';
 import { SteadyWriter } from '../../support/processes/steady-writer.ts';
+import { isFullRun } from '../../support/run-length.ts';
+import { testSeed } from '../../support/seeded-random.ts';
 
 describe('a graceful shutdown', () => {
   let cluster: KeyCluster;
@@ -103,7 +105,7 @@ async function collect(watch: AsyncIterable<WatchMessage>, keys: Set<string>): P
 }
 
 it('loses no acknowledged write to SIGKILL at random moments', async () => {
-  const { acknowledged, lost } = await killLoop(20, 7);
+  const { acknowledged, lost } = await killLoop(isFullRun ? 20 : 10, testSeed + 7);
   expect(lost).toEqual([]);
   expect(acknowledged).toBeGreaterThan(0);
 });
