@@ -23,6 +23,7 @@ const sessionSeconds = 20
 
 // failover must be the cluster's only writer, so that it can account for every revision.
 func failover() {
+	revokeLeases(connect(endpoints()[0]))
 	client := connect(endpoints()...)
 	session := must(concurrency.NewSession(client, concurrency.WithTTL(sessionSeconds)))
 	abandoned := must(client.Grant(ctx, 5)).ID
@@ -77,6 +78,7 @@ func failover() {
 func lagging() {
 	clients := connectEach()
 	writer, paused := clients[0], clients[len(clients)-1]
+	revokeLeases(writer)
 	start := must(writer.Delete(ctx, "failover/", clientv3.WithPrefix())).Header.Revision + 1
 	watch := watchFrom(paused, start)
 	ask("pause the last")
@@ -90,6 +92,16 @@ func lagging() {
 	must(writer.Put(ctx, "failover/done", ""))
 	history(watch, start)
 	history(watchFrom(paused, start), start)
+}
+
+// revokeLeases removes the leases of earlier scenarios. Their expiry would add a revision that no watch here sees.
+func revokeLeases(client *clientv3.Client) {
+	catchUp(client)
+	for _, lease := range must(client.Leases(ctx)).Leases {
+		if _, err := client.Revoke(ctx, lease.ID); !errors.Is(err, rpctypes.ErrLeaseNotFound) {
+			check(err)
+		}
+	}
 }
 
 func watchFrom(client *clientv3.Client, start int64) clientv3.WatchChan {
