@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import protobuf from 'protobufjs/minimal.js';
+import { expect, it, vi } from 'vitest';
 import { mokv } from './gen/messages.js';
 import { keysService } from './services.ts';
 
@@ -22,4 +23,14 @@ it('encodes correctly after an encoder has thrown', () => {
   };
   expect(() => requestSerialize({ success: [{ set }] })).toThrow('no key');
   expect(requestSerialize(valid)).toEqual(expected);
+});
+
+it.each([
+  ['keeps', 1.5, 0],
+  ['drops', 4, 1],
+])('%s the writer of a %d MiB value', (_, mebibytes, created) => {
+  requestSerialize(txnWith(Buffer.alloc(mebibytes * 1024 * 1024)));
+  using create = vi.spyOn(protobuf.Writer, 'create');
+  requestSerialize({});
+  expect(create).toHaveBeenCalledTimes(created);
 });

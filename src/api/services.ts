@@ -322,6 +322,9 @@ function streaming(sides: { requestStream?: true; responseStream?: true }): type
  */
 let idleWriter: WeakRef<Writer> | undefined;
 
+/** Fits the largest value. Steady calls keep the writer alive, with a buffer of twice its largest message. */
+const reusedBytesMax = 2 * 1024 * 1024;
+
 function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {
   const known = idleWriter;
   const reused = known?.deref();
@@ -329,6 +332,6 @@ function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffe
   // A writer whose encoder throws is left in the middle of a message, and must not be reused.
   idleWriter = undefined;
   const bytes = type.encode(message, writer).finish();
-  idleWriter = reused ? known : new WeakRef(writer);
+  if (bytes.length <= reusedBytesMax) idleWriter = reused ? known : new WeakRef(writer);
   return bufferOf(bytes);
 }
