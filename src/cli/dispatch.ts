@@ -1,4 +1,5 @@
 import { MokvError } from '../shared/errors.ts';
+import { errnoCodeOf } from '../shared/files/file-error.ts';
 import { nearestCommand } from './framework/arguments/subcommands.ts';
 import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './framework/exit-codes.ts';
@@ -20,6 +21,7 @@ export async function run(context: CommandContext, given?: ParsedCommand): Promi
     const topic = first === 'help' ? findTopic(second) : undefined;
     if (topic !== undefined) await printTopic(context, topic);
     else if (parsed.entry === undefined) return await runWithoutCommand(context, parsed);
+    else if (parsed.usageError && context.scriptLine) throw scriptUsageError(parsed);
     else if (parsed.usageError) throw await withOtherToolHint(context, parsed.usageError);
     else await runAction(context, parsed);
     return 0;
@@ -33,8 +35,22 @@ export async function run(context: CommandContext, given?: ParsedCommand): Promi
   }
 }
 
+/** Replaces commander's message, which repeats words that may be part of a value. */
+function scriptUsageError({ entry, usageError }: ParsedCommand): MokvError {
+  const problems: Partial<Record<string, string>> = {
+    'commander.excessArguments': 'too many arguments',
+    'commander.missingArgument': 'missing argument',
+    'commander.unknownOption': 'unknown flag',
+  };
+  const problem = problems[errnoCodeOf(usageError?.cause) ?? ''] ?? 'invalid flag or argument';
+  return new MokvError('USAGE', `${problem} for '${entry?.name}'`, {
+    hint: `put quotes around a value with spaces, and -- before one that starts with -; see 'help ${entry?.name}'`,
+  });
+}
+
 /** Adds a hint for commands from other tools. The translation tables are loaded only after a parse error. */
 async function withOtherToolHint(context: CommandContext, error: MokvError): Promise<MokvError> {
+  if (context.scriptLine) return error;
   const { withAdvice } = await import('./advice/other-tools/with-advice.ts');
   return withAdvice(context, error);
 }
@@ -69,7 +85,7 @@ const helpHint = "run 'mokv --help' to list the commands";
 export function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
   if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
   const nearest = nearestCommand(context, name.toLowerCase());
-  return new MokvError('USAGE', `unknown command "${name}"`, {
+  return new MokvError('USAGE', `unknown command${context.scriptLine ? '' : ` "${name}"`}`, {
     hint: nearest === undefined ? helpHint : `did you mean 'mokv ${nearest}'?`,
   });
 }

@@ -8,7 +8,7 @@ import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { commonPrefix } from '../../shared/text/common-prefix.ts';
-import { jsonText, quoted } from '../../shared/text/quoted.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -151,7 +151,7 @@ function parseTextOperation(text: string): SingleOperation {
   if (isSingleCommand && (name === 'get' || name === 'delete') && value === undefined) {
     return { type: name, key: checkKey(key) };
   }
-  throw new MokvError('USAGE', `invalid operation ${quoted(text)}`, {
+  throw new MokvError('USAGE', 'invalid operation', {
     hint: 'expected set KEY VALUE, get KEY, delete KEY, incr KEY or a JSON object',
   });
 }

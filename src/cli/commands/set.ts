@@ -25,7 +25,7 @@ import {
   revisionCondition,
 } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
-import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
+import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { formatWriteResult, isJson, printNote, printResult } from '../framework/output/output.ts';
 import { printValue } from '../framework/output/value-output.ts';
 import { checkSafety, isLiteral } from '../framework/safety.ts';
@@ -124,7 +124,7 @@ async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | u
     return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
   }
   if (/^\{\w+:.*\}$/.test(typed)) {
-    const message = `the shell may have removed double quotes from ${quoted(typed)}`;
+    const message = 'the shell may have removed double quotes from the value';
     const hint = `for JSON, use single quotes: mokv set ${shellWord(relativeKeyPath(run, key))} '{"a":1}'; if you mean it, put -- before the value`;
     return { check: 'lost-quotes', message, hint };
   }
@@ -144,7 +144,8 @@ function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
 }
 
-function noValueError(place: FolderContext, key: string): MokvError {
+function noValueError(place: Run, key: string): MokvError {
+  if (place.scriptLine) return new MokvError('USAGE', 'missing value: expected set KEY VALUE');
   const path = relativeKeyPath(place, key);
   const equals = path.indexOf('=');
   const words = isAssignment(path)

@@ -60,6 +60,8 @@ export interface CommandContext {
   readonly lend?: ((work: () => Promise<number>) => Promise<number>) | undefined;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
+  /** Set for a command that was read from a file or a pipe. Its errors name this line, and never repeat it. */
+  readonly scriptLine?: number | undefined;
   /** The full keys of a write in a REPL folder, such as `key "a/b"`. `printResult` moves them to its line. */
   readonly resolvedKeys?: string[];
   /** Set only when `top` is launched by another command. */

@@ -24,8 +24,10 @@ export async function reportError(
   context: CommandContext,
   report: Report = reportFor(undefined),
 ): Promise<number> {
-  const { stderr, environment, dashboardHost, onReport } = context;
-  const shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
+  const { stderr, environment, dashboardHost, onReport, scriptLine } = context;
+  let shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
+  if (scriptLine && error instanceof MokvError && error.code === 'USAGE')
+    shown = wrapError(error, { message: `line ${scriptLine}: ${error.message}` });
   const { text, exit, hasHint } = errorReport(shown, environment, report);
   onReport?.({ type: 'error', message: redactSecrets(asMokvError(error).message) });
   if (stderr.show === undefined || report.json) await write(stderr, text);

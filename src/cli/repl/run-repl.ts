@@ -52,12 +52,13 @@ async function* untilAborted(
 async function runScriptIn(
   context: CommandContext,
   chunks: ScriptText,
-  { continueOnError, home }: ShellRun,
+  { commands, continueOnError, home }: ShellRun,
 ): Promise<number> {
   const connection = await resolveConnection(context.environment, {});
   const session = new Session({ context, connection, home, isInteractive: false });
   try {
-    const exit = await runScriptText(session, chunks, continueOnError);
+    const isTyped = commands !== undefined;
+    const exit = await runScriptText(session, chunks, { continueOnError, isTyped });
     if (exit === 0 && session.isInTransaction) return await reportOpenTransaction(context);
     return context.signal.aborted ? exitCodeOfSignal(context.signal.reason) : exit;
   } finally {

@@ -204,7 +204,7 @@ describe('batch, export and import', () => {
       stdin: 'set ba/y 1\nnonsense\nset ba/z 1',
     });
     expect({ code, stdout }).toEqual({ code: 2, stdout: expect.stringMatching(/^OK rev \d+\n$/) });
-    expect(stderr).toMatch(/^mokv: line 2: invalid operation "nonsense"\n/);
+    expect(stderr).toMatch(/^mokv: line 2: invalid operation\n/);
     expect((await run('exists ba/z')).code).toBe(3);
   });
 

@@ -1,5 +1,4 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
 import { joinCommands } from '../../../terminal/shell-words.ts';
 import { parseIncrement } from '../../framework/arguments/write-options.ts';
 import {
@@ -171,7 +170,7 @@ function setWithOptions([key = '', value = '', ...options]: readonly string[]):
   if (!/^([ep]x(at)?|[nx]x|keepttl|ifeq|get)$/i.test(options[0] ?? '')) return undefined;
   const flags: string[] = [];
   for (let option = options.shift(); option !== undefined; option = options.shift()) {
-    const flagsOf = setOptions.get(option.toLowerCase()) ?? rejectOption(quoted(option));
+    const flagsOf = setOptions.get(option.toLowerCase()) ?? rejectOption('this option');
     flags.push(...flagsOf(() => options.shift()));
   }
   return command('set', [key, value], flags);
@@ -185,7 +184,7 @@ function rejectOption(option: string): never {
 
 function translateMset(operands: readonly string[]): Translation {
   if (operands.length % 2 !== 0) {
-    throw new MokvError('USAGE', `missing value for key ${quoted(operands.at(-1) ?? '')}`);
+    throw new MokvError('USAGE', 'missing value for the last key');
   }
   const starts = [...operands.keys()].filter((index) => index % 2 === 0);
   return transaction(starts.map((start) => command('set', operands.slice(start, start + 2))));
@@ -198,11 +197,7 @@ function transaction(commands: readonly Translation[]): Translation {
 
 function toDuration(count: string | undefined, unit: Unit): string {
   if (/^[1-9]\d*$/.test(count ?? '')) return `${count}${unit}`;
-  const given = count === undefined ? 'nothing' : quoted(count);
-  throw new MokvError(
-    'USAGE',
-    `invalid TTL: expected a positive number of ${unitName(unit)}, got ${given}`,
-  );
+  throw new MokvError('USAGE', `invalid TTL: expected a positive number of ${unitName(unit)}`);
 }
 
 function unitName(unit: Unit): string {

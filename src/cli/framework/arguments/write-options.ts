@@ -4,7 +4,6 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { parseCounter } from '../../../shared/keys/counter.ts';
 import { splitRequestId } from '../../../shared/keys/request-id.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
 import { flag, parseTtl, parseWholeNumber } from './flags.ts';
 
 /** Makes a write safe to retry. */
@@ -48,7 +47,7 @@ export function parseRequestId(text: string): RequestId {
 /** Parses the amount to increment by. Throws USAGE if it is invalid. */
 export function parseIncrement(text = '1'): bigint {
   const by = parseCounter(text.replace(/^\+(?=\d)/, ''));
-  if (by === undefined) throw new MokvError('USAGE', `${quoted(text)} is not a 64-bit integer`);
+  if (by === undefined) throw new MokvError('USAGE', 'the amount is not a 64-bit integer');
   return by;
 }
 
@@ -57,6 +56,6 @@ export function parseOperationTtl(text: string): number {
   try {
     return parseTtl(text);
   } catch (cause) {
-    throw new MokvError('USAGE', `invalid TTL ${quoted(text)}`, { hint: messageOf(cause), cause });
+    throw new MokvError('USAGE', 'invalid TTL', { hint: messageOf(cause), cause });
   }
 }

@@ -105,7 +105,8 @@ export async function runDotCommand(shell: Shell, words: readonly string[]): Pro
   const [name = '', ...rest] = words;
   const command = ownValue(dotCommands, name);
   if (command !== undefined) return (await command.run(shell, rest)) ?? 0;
-  throw new MokvError('USAGE', `unknown command ${quoted(`.${name}`)}`, {
+  const typed = shell.session.scriptLine ? '' : ` ${quoted(`.${name}`)}`;
+  throw new MokvError('USAGE', `unknown command${typed}`, {
     hint: "run '.help' to list the REPL commands",
   });
 }

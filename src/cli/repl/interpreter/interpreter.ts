@@ -95,21 +95,26 @@ function runPiped(session: Session, commands: Commands, script: string): Promise
   return terminal.lend(() => pipeAtTerminal(context, script, feed));
 }
 
-/** Runs a script's commands as its text streams in. */
+/** Runs a script's commands as its text streams in. `isTyped` is true for the argument of `repl -c`. */
 export async function runScriptText(
   session: Session,
   chunks: ScriptText,
-  continueOnError: boolean,
+  { continueOnError = false, isTyped = false } = {},
 ): Promise<number> {
+  const outerLine = session.scriptLine;
   return runScript(chunks, {
-    run: (commands, masked) =>
-      checkShellSyntax(session.context, masked, 'script').then(
-        () => runInSequence(session, commands, session.signal),
-        (error: unknown) => {
-          session.recordSkipped(commands);
-          return fail(session, error);
-        },
-      ),
+    run: ({ commands, masked, line }) => {
+      if (!isTyped) session.scriptLine = line;
+      return checkShellSyntax(session.context, masked, 'script')
+        .then(
+          () => runInSequence(session, commands, session.signal),
+          (error: unknown) => {
+            session.recordSkipped(commands);
+            return fail(session, error);
+          },
+        )
+        .finally(() => (session.scriptLine = outerLine));
+    },
     runConcurrently: (commands) => attempt(session, () => runConcurrently(session, commands)),
     keyOf: (words) => keyOf(session, words),
     report: (error) => reportError(error, session.context),
@@ -192,8 +197,7 @@ function createShell(session: Session): Shell {
   return {
     session,
     runCommand: (words) => runCommand(session, words),
-    runFile: (path) =>
-      session.asScript(() => runScriptText(session, createReadStream(path), false)),
+    runFile: (path) => session.asScript(() => runScriptText(session, createReadStream(path))),
   };
 }
 

@@ -3,7 +3,12 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withLowerCaseNames } from '../../advice/other-tools/lowercase-names.ts';
-import { formatReplLine, suggestionError, translate } from '../../advice/other-tools/translate.ts';
+import {
+  formatReplLine,
+  overviewHint,
+  suggestionError,
+  translate,
+} from '../../advice/other-tools/translate.ts';
 import { run } from '../../dispatch.ts';
 import { commandIndex, withFlags } from '../../framework/arguments/command-name.ts';
 import { isHelpRequest } from '../../framework/arguments/split-words.ts';
@@ -37,11 +42,13 @@ export async function runCommand(
   const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
   if (translation === undefined) return runNative(session, await parse(session, words));
   const line = formatReplLine(translation);
+  const isTyped = session.scriptLine === undefined;
   if (translation.caveat !== undefined) {
+    if (!isTyped) throw new MokvError('USAGE', translation.caveat, { hint: overviewHint });
     const shown = translation.isForAllKeys ? commandAtRoot(session.context, line) : line;
     throw suggestionError(shown, translation.caveat);
   }
-  if (!isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
+  if (isTyped && !isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
   if (translation.operations === undefined)
     return runNative(session, await parse(session, translation.words));
   session.rejectIfReadOnly(words[start] ?? '');

@@ -42,7 +42,7 @@ describe('runScript', () => {
 async function linesRun(chunks: Parameters<typeof runScript>[0]): Promise<unknown[]> {
   const ran: unknown[] = [];
   await runScript(chunks, {
-    run: async (commands) => {
+    run: async ({ commands }) => {
       ran.push(commands);
       return 0;
     },
@@ -104,7 +104,7 @@ describe('a script', () => {
         exit: 2,
         stdout: '',
         stderr:
-          'mokv: cannot read a value from stdin: the script is being read from it\n' +
+          'mokv: line 1: cannot read a value from stdin: the script is being read from it\n' +
           "hint: use 'set KEY VALUE' or 'set KEY @file'\n" +
           'stopped at line 1\n',
       },
@@ -115,7 +115,7 @@ describe('a script', () => {
         exit: 2,
         stdout: '',
         stderr:
-          'mokv: command "serve" is not available in the REPL\n' +
+          'mokv: line 1: command "serve" is not available in the REPL\n' +
           "hint: run 'mokv serve' from your shell\n" +
           'stopped at line 1\n',
       },
@@ -126,7 +126,7 @@ describe('a script', () => {
         exit: 2,
         stdout: '1',
         stderr:
-          'mokv: cannot run "set" in read-only mode\n' +
+          'mokv: line 3: cannot run "set" in read-only mode\n' +
           "hint: run '.readonly off' to allow writes\n" +
           'stopped at line 3\n',
       },
@@ -142,7 +142,8 @@ describe('a script', () => {
     ['.readonly on; kv get a; multi; discard', '1', '= get a\n'],
     ['list a -0; get a', 'a\u00001', ''],
   ])('runs %j', async (stdin, stdout, stderr) => {
-    expect(await repl([], { stdin })).toEqual({ exit: 0, stdout, stderr });
+    expect(await repl(['-c', stdin], {})).toEqual({ exit: 0, stdout, stderr });
+    expect(await repl([], { stdin })).toEqual({ exit: 0, stdout, stderr: '' });
   });
 
   it.each<[script: string, stderr: string]>([
@@ -159,8 +160,8 @@ describe('a script', () => {
     ['multi\nset a 2\nSETNX b 1\nexec', 'transaction discarded'],
     ['mset a 2 --dry-run', 'is not allowed in a transaction'],
     ['multi\nsett a 2\nexec', 'unknown command "sett"'],
-  ])('rejects %j and sends nothing', async (stdin, stderr) => {
-    expect(await repl(['--continue'], { stdin })).toEqual({
+  ])('rejects %j and sends nothing', async (script, stderr) => {
+    expect(await repl(['--continue', '-c', script], {})).toEqual({
       exit: 2,
       stdout: '',
       stderr: expect.stringContaining(stderr),
@@ -202,7 +203,7 @@ describe('a script', () => {
       stdout: '1\n1',
       stderr:
         'mokv: key "none" not found\n' +
-        'mokv: unknown command "nonsense"\n' +
+        'mokv: line 3: unknown command\n' +
         "hint: run 'mokv --help' to list the commands\n",
     });
   });

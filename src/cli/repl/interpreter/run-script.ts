@@ -18,10 +18,7 @@ const limits = {
 
 interface ScriptRun {
   /** Runs commands in sequence until one fails, and returns its exit code. */
-  readonly run: (
-    commands: ScriptEntry['commands'],
-    masked: ScriptEntry['masked'],
-  ) => Promise<number>;
+  readonly run: (entry: ScriptEntry) => Promise<number>;
   /** Runs commands concurrently, prints their output in order, and returns the first nonzero exit code. */
   readonly runConcurrently: (commands: readonly (readonly string[])[]) => Promise<number>;
   /** Returns the single key that a command uses, or undefined if the command must wait for earlier commands. */
@@ -76,9 +73,9 @@ async function* readSteps(chunks: ScriptText, script: ScriptRun): AsyncGenerator
 }
 
 function runStep(step: Step, script: ScriptRun): Promise<number> {
-  const [{ commands, masked, open }] = step;
+  const [first] = step;
   if (step.length > 1) return script.runConcurrently(step.flatMap((entry) => entry.commands));
-  return open === undefined ? script.run(commands, masked) : script.report(unterminatedError(open));
+  return first.open ? script.report(unterminatedError(first.open)) : script.run(first);
 }
 
 /**

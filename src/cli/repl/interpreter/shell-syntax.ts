@@ -69,7 +69,8 @@ function findRisk(
   const word = operator ?? findSyntax(parsed, classified, source);
   if (word === undefined) return undefined;
   const hint = `${alternativeTo(word)}; quote it if it is literal text`;
-  const message = `${quoted(word)} looks like shell syntax, but the REPL treats it`;
+  const shown = context.scriptLine ? /[&|<>`]+|\$\(/.exec(word)?.[0] : word;
+  const message = `${quoted(shown ?? '')} looks like shell syntax, but the REPL treats it`;
   return operator === undefined
     ? { check: 'shell-syntax', message: `${message} as text`, hint }
     : { check: 'shell-operator', message: `${message} and the next words as arguments`, hint };

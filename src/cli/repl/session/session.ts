@@ -69,6 +69,8 @@ export class Session {
    * against the current folder.
    */
   hasFullKeys = false;
+  /** See `CommandContext`. */
+  scriptLine: number | undefined;
   readonly #clients: ClientPool;
   #environment: Environment;
   #connection: ResolvedConnection;
@@ -184,6 +186,7 @@ export class Session {
       }),
       ...this.output.forCommand(parsed?.isRaw ?? environment.output === 'raw'),
       signal: this.signal,
+      scriptLine: this.scriptLine,
       clients: this.#clients,
       lend: this.terminal?.lend,
     };

@@ -150,17 +150,17 @@ async function operationsOf(
   const names = new Set(flags.map(({ option }) => option.long ?? ''));
   const isSupported =
     names.size <= 1 && [...names].every((name) => transaction?.flags?.includes(name));
-  if (!transaction || !isSupported || unknown.some(isFlag))
-    throw unsupportedOperationError(parsed.words);
+  if (!transaction || !isSupported || unknown.some(isFlag)) throw unsupportedOperationError(parsed);
   // Commander takes a negative number for an unknown flag if the command has -0, which a transaction does not support.
   const all = operands.toSpliced(operands.length - literals.length, 0, ...unknown);
   const operations = await transaction.operations({ ...parsed, operands: all }, context);
-  if (operations.length === 0) throw unsupportedOperationError(parsed.words);
+  if (operations.length === 0) throw unsupportedOperationError(parsed);
   return operations.map((one) => ({ ...one, key: checkKey(one.key) }));
 }
 
-function unsupportedOperationError(words: readonly string[]): MokvError {
-  return new MokvError('USAGE', `${quoted(words.join(' '))} is not allowed in a transaction`, {
+function unsupportedOperationError({ name, traits }: ParsedCommand): MokvError {
+  const what = `${traits.transaction ? 'this form of ' : ''}${quoted(name ?? '')}`;
+  return new MokvError('USAGE', `${what} is not allowed in a transaction`, {
     hint: "only get, set, delete, incr and ttl --set are supported; use 'txn' for conditions",
   });
 }
