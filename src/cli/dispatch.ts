@@ -1,5 +1,6 @@
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf } from '../shared/files/file-error.ts';
+import { advice, sh } from '../shared/text/hint.ts';
 import { nearestCommand } from './framework/arguments/subcommands.ts';
 import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './framework/exit-codes.ts';
@@ -80,13 +81,14 @@ async function runWithoutCommand(context: CommandContext, parsed: ParsedCommand)
   return 0;
 }
 
-const helpHint = "run 'mokv --help' to list the commands";
+const helpHint = advice`run '${sh`mokv --help`}' to list the commands`;
 
 export function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
   if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
   const nearest = nearestCommand(context, name.toLowerCase());
   return new MokvError('USAGE', `unknown command${context.scriptLine ? '' : ` "${name}"`}`, {
-    hint: nearest === undefined ? helpHint : `did you mean 'mokv ${nearest}'?`,
+    hint: nearest === undefined ? helpHint : advice`did you mean '${sh`mokv ${nearest}`}'?`,
+    metadata: { reason: 'misplaced-word' },
   });
 }
 

@@ -1,3 +1,4 @@
+import type { Hint } from './text/hint.ts';
 /** All mokv error codes. See docs/reference/errors.md for causes and fixes. */
 export const errorCodes = [
   'USAGE',
@@ -27,13 +28,27 @@ export const errorCodes = [
 
 export type ErrorCode = (typeof errorCodes)[number];
 
+/** Tells apart errors that share a code. Those that a node sends are part of the API, so they can't be renamed. */
+export type ErrorReason =
+  | ('absent-member' | 'behind' | 'leader-change' | 'leader-lost' | 'mixed-cluster' | 'restored')
+  | ('no-cluster' | 'other-cluster' | 'no-authority' | 'overload' | 'store-full' | 'too-large')
+  | ('no-credential' | 'invalid-token' | 'wrong-password' | 'encoding' | 'recipe')
+  | ('ambiguous-time' | 'kept-versions' | 'no-counter' | 'no-lease' | 'overflow')
+  // Never sent by a node.
+  | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved');
+
+/** A newer node may send a reason that is not listed. */
+export type ErrorMetadata = Readonly<Record<string, string> & { reason?: ErrorReason }>;
+
 export interface ErrorDetails {
   /** A one-line suggested fix, with a command where possible. */
-  readonly hint?: string | undefined;
+  readonly hint?: Hint | undefined;
   readonly cause?: unknown;
   /** Machine-readable details, e.g. the leader's address for NOT_LEADER. */
-  readonly metadata?: Readonly<Record<string, string>> | undefined;
+  readonly metadata?: ErrorMetadata | undefined;
 }
+
+const adviceByError = new WeakMap<MokvError, Hint>();
 
 /** Brand that makes `instanceof` work when the class is loaded twice, e.g. through both import and require. */
 const brand = Symbol.for('mokv.MokvError');
@@ -52,12 +67,13 @@ export class MokvError extends Error {
   override readonly name = 'MokvError';
   readonly code: ErrorCode;
   readonly hint: string | undefined;
-  readonly metadata: Readonly<Record<string, string>>;
+  readonly metadata: ErrorMetadata;
 
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
-    this.hint = details.hint;
+    this.hint = details.hint?.toString();
+    if (typeof details.hint === 'object') adviceByError.set(this, details.hint);
     this.metadata = details.metadata ?? {};
   }
 
@@ -69,6 +85,11 @@ export class MokvError extends Error {
 }
 
 Object.defineProperty(MokvError.prototype, brand, { value: true });
+
+/** The hint as it was given, to print it or to pass it on to another error. */
+export function hintOf(error: MokvError): Hint | undefined {
+  return adviceByError.get(error) ?? error.hint;
+}
 
 /** Returns the message of a caught value, which need not be an Error. */
 export function messageOf(error: unknown): string {
@@ -101,6 +122,6 @@ export function ignoreMokvError(error: unknown): undefined {
 }
 
 /** Copies an error with a new hint, keeping the cause so that its errno code stays available. */
-export function withHint({ code, message, metadata, cause }: MokvError, hint: string): MokvError {
+export function withHint({ code, message, metadata, cause }: MokvError, hint: Hint): MokvError {
   return new MokvError(code, message, { hint, metadata, cause });
 }

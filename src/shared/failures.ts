@@ -1,4 +1,4 @@
-import { type ErrorCode, MokvError, messageOf } from './errors.ts';
+import { type ErrorCode, type ErrorDetails, hintOf, MokvError, messageOf } from './errors.ts';
 
 /** Error codes that indicate an unreachable cluster. A retry may succeed. */
 export const unreachableCodes: readonly ErrorCode[] = [
@@ -29,15 +29,15 @@ export function hasCode(error: unknown, code: ErrorCode): error is MokvError {
 /** Wraps an error, overriding its code, message or hint. */
 export function wrapError(
   cause: MokvError,
-  changes: Partial<Pick<MokvError, 'code' | 'message' | 'hint'>>,
+  changes: Partial<Pick<MokvError, 'code' | 'message'>> & Pick<ErrorDetails, 'hint'>,
 ): MokvError {
-  const { code = cause.code, message = cause.message, hint = cause.hint } = changes;
+  const { code = cause.code, message = cause.message, hint = hintOf(cause) } = changes;
   return new MokvError(code, message, { hint, metadata: cause.metadata, cause });
 }
 
 /** Creates a USAGE error prefixed with an input location, such as "line 3". The cause's own hint overrides `hint`. */
 export function malformedInputError(where: string, cause: unknown, hint?: string): MokvError {
-  const own = cause instanceof MokvError ? cause.hint : undefined;
+  const own = cause instanceof MokvError ? hintOf(cause) : undefined;
   return new MokvError('USAGE', `${where}: ${messageOf(cause)}`, { hint: own ?? hint, cause });
 }
 

@@ -1,4 +1,5 @@
 import { MokvError } from './errors.ts';
+import type { Hint } from './text/hint.ts';
 
 /**
  * The safety checks by code, with what is at stake. Codes are stable. scripts/reference/safety-checks.ts describes each.
@@ -65,7 +66,7 @@ export interface Risk {
   /** What the call would do. The same text serves as an error, a question and a warning. */
   readonly message: string;
   /** Names the flag or spelling that states the intent. */
-  readonly hint: string;
+  readonly hint: Hint;
   /** What the call changes, if that is not the selected cluster. */
   readonly target?: string;
 }

@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import { advice, type Hint, mokvCommand } from '../../shared/text/hint.ts';
 import {
   type CommandLine,
   hasRedisHostFlag,
@@ -99,13 +100,16 @@ function isReadOnly({ name, readOnly = [] }: CommandEntry, path: string): boolea
   return readOnly === true || readOnly.some((subcommand) => path === `${name} ${subcommand}`);
 }
 
+const misplacedCodes = ['commander.excessArguments', 'commander.unknownCommand'];
+
 /** Converts a commander error, whose message is "error: ..." with an optional suggestion on the second line. */
-function toUsageError(error: CommanderError, path: string, hint: string | undefined): MokvError {
+function toUsageError(error: CommanderError, path: string, hint: Hint | undefined): MokvError {
   const [line = '', suggestion] = error.message.split('\n');
   const similar = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'did you mean $1?');
   return new MokvError('USAGE', line.replace(/^error: /, ''), {
-    hint: hint ?? similar ?? `run 'mokv ${path} --help'`,
+    hint: hint ?? similar ?? advice`run '${mokvCommand([...path.split(' '), '--help'])}'`,
     cause: error,
+    metadata: misplacedCodes.includes(error.code) ? { reason: 'misplaced-word' } : {},
   });
 }
 

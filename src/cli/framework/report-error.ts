@@ -1,5 +1,6 @@
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { hintOf, MokvError, messageOf } from '../../shared/errors.ts';
 import { errorChain, wrapError } from '../../shared/failures.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { redactSecrets } from '../../shared/text/secret-text.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
@@ -61,11 +62,11 @@ export function errorReport(
   // If a write's response was lost, its outcome can still be looked up by request ID for a while.
   const request_id = requestId && `${requestId.client}/${requestId.sequence}`;
   const hint = request_id
-    ? `run 'mokv outcome ${request_id}' to check whether the write was applied`
-    : known.hint;
+    ? advice`run '${sh`mokv outcome ${request_id}`}' to check whether the write was applied`
+    : hintOf(known);
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const lines = json
-    ? `${jsonText({ error: { code, exit, message, hint, request_id, check: metadata.check } })}\n`
+    ? `${jsonText({ error: { code, exit, message, hint: hint?.toString(), request_id, check: metadata.check } })}\n`
     : formatStderrMessage(message, hint, program);
   return { text: redactSecrets(stack + lines), exit, hasHint: hint !== undefined };
 }

@@ -1,4 +1,5 @@
 import type { AnyOperation } from '../../client/kv-api.ts';
+import type { Hint } from '../../shared/text/hint.ts';
 import type { InputContext } from './arguments/read-input.ts';
 import type { Words } from './arguments/split-words.ts';
 
@@ -20,7 +21,7 @@ export interface Traits {
    */
   readonly keyArgument?: 'none' | 'optional';
   /** Returns the hint for a "too many arguments" error. */
-  readonly excessHint?: (words: Words) => string | undefined;
+  readonly excessHint?: (words: Words) => Hint | undefined;
   /** Allows the command between the REPL's `multi` and `exec`. */
   readonly transaction?: {
     /** The long names of the supported flags. A command may have one of them. */

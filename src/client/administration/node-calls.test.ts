@@ -30,7 +30,7 @@ it('maps nodes to client addresses, unless several share an address', () => {
 it('says that the connection to a discovered node was dropped, so that callers can retry', async () => {
   const endpoints = [parseEndpoint('a:1')];
   const routed = new RoutedCalls(endpoints, 'insecure');
-  const metadata = { reason: droppedConnection };
+  const metadata = { reason: droppedConnection } as const;
   vi.spyOn(routed, 'open').mockRejectedValue(new MokvError('UNAVAILABLE', 'gone', { metadata }));
   const calls = new NodeCalls(routed, endpoints);
   const status = calls.unary(clusterService.status, {}, callKinds.query, {

@@ -1,6 +1,6 @@
 import { errorFromStatus, isFromMokvServer, statusCodes as status } from '../../api/status.ts';
 import { absentMember, isDefinitiveFailure } from '../../shared/cluster/leader-errors.ts';
-import { type ErrorCode, type ErrorDetails, MokvError } from '../../shared/errors.ts';
+import { type ErrorCode, type ErrorDetails, hintOf, MokvError } from '../../shared/errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
@@ -117,9 +117,10 @@ export function idleTimeoutError(failure: MokvError, { patienceMs }: CallOptions
  */
 export function errorForCaller(error: unknown, signal: AbortSignal | undefined): unknown {
   if (!(error instanceof MokvError)) return error;
-  const { code, message, hint, metadata, cause: original } = explainUnsupported(error);
+  const known = explainUnsupported(error);
+  const { code, message, metadata, cause: original } = known;
   const cause = signal?.aborted && code === 'CANCELLED' ? signal.reason : original;
-  const own = new MokvError(code, message, { hint, metadata, cause });
+  const own = new MokvError(code, message, { hint: hintOf(known), metadata, cause });
   Error.captureStackTrace(own, errorForCaller);
   return own;
 }

@@ -78,7 +78,7 @@ it('reports the error of a member that is up but has no quorum', async () => {
   first.stop();
   context.server(2).stop();
   const message = 'n2 has no leader and cannot authenticate cluster users';
-  const metadata = { reason: 'behind' };
+  const metadata = { reason: 'behind' } as const;
   context.server(1).behavior = () => new MokvError('UNAVAILABLE', message, { metadata });
   expect((await mokv('get k --timeout 3s')).stderr).toContain(message);
 });

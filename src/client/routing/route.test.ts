@@ -60,7 +60,7 @@ describe('Route', () => {
     );
   });
 
-  it.each(['misfit', 'behind'])(
+  it.each(['misfit', 'behind'] as const)(
     'prefers the hint of a %s server to that of one that is down',
     (reason) => {
       const route = routeOver(['a:1', 'b:1']);

@@ -4,7 +4,7 @@ import { toCallStatus } from '../../api/error-status.ts';
 import { keysService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { type ErrorReason, MokvError } from '../../shared/errors.ts';
 import { toRejectionError } from '../replica/proposals.ts';
 import { Statistics, type StatisticsBucket } from './operation-statistics.ts';
 
@@ -61,9 +61,9 @@ describe('statistics', () => {
       );
   }
 
-  const exhausted = (reason: string) =>
+  const exhausted = (reason: ErrorReason) =>
     new MokvError('RESOURCE_EXHAUSTED', reason, { metadata: { reason } });
-  const unavailable = (reason: string) =>
+  const unavailable = (reason: ErrorReason) =>
     new MokvError('UNAVAILABLE', reason, { metadata: { reason } });
 
   it.each([

@@ -1,5 +1,6 @@
 import { describeKeyRange } from '../../client/keys/key-range.ts';
 import type { Item, KeyRange } from '../../client/kv-api.ts';
+import type { Hint } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan, PlannedChange } from '../plan/plan.ts';
@@ -27,7 +28,7 @@ export interface RevertContext extends TreeContext {
 
 export interface Warning {
   readonly message: string;
-  readonly hint?: string | undefined;
+  readonly hint?: Hint | undefined;
 }
 
 /** The state to revert to. */

@@ -64,7 +64,7 @@ it('says why a running node refuses the user, instead of calling it unreachable'
   await shows(/leader n1/);
   const down = new MokvError('UNAVAILABLE', 'cannot connect');
   for (const call of ['status', 'statusAt n1', 'statusAt n2']) client.failures.set(call, down);
-  const details = { hint: 'use a policy file user', metadata: { reason: 'behind' } };
+  const details = { hint: 'use a policy file user', metadata: { reason: 'behind' } } as const;
   client.failures.set('statusAt n3', new MokvError('UNAVAILABLE', 'n3 has no leader', details));
   const screen = await shows(
     /✗ +n1[\s\S]*critical: n3 has no leader.*\n.*do: use a policy file user/,

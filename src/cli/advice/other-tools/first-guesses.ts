@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { advice, type Hint, mokvCommand } from '../../../shared/text/hint.ts';
 import { durationToMs } from '../../../shared/text/quantity.ts';
 import { joinCommands } from '../../../terminal/shell-words.ts';
 import { sharedFlags } from '../../framework/arguments/command-name.ts';
@@ -12,7 +13,6 @@ import {
 } from '../../framework/arguments/split-words.ts';
 import { type CommandContext, findCommand } from '../../framework/command-context.ts';
 import { command } from './foreign-command.ts';
-import { formatCommandLine } from './translate.ts';
 
 type Spellings = Readonly<Record<string, readonly string[]>>;
 
@@ -85,17 +85,16 @@ export function correctCommand(
   context: CommandContext,
   options: readonly Option[],
   [name, ...rest]: readonly string[],
-): string | undefined {
-  const format = (words: readonly string[]): string => `mokv ${formatCommandLine(words)}`;
+): Hint | undefined {
   // Only the REPL has a client pool. It has no `&&`, but stops at the first error.
   if (name === 'get')
     return waitThenGet(options, rest)
-      ?.map(format)
-      .join(context.clients ? '; ' : ' && ');
+      ?.map(mokvCommand)
+      .reduce((line, next) => advice`${line}${context.clients ? '; ' : ' && '}${next}`);
   if (name !== 'tree' || findCommand(context, name)) return undefined;
   const given = splitWords(sharedFlags().filter(isConnectionFlag), rest);
   const tree = joinCommands([command(name, given.operands, given.unknown).words]);
-  return format(['repl', '-c', tree, ...flagWords(given, isConnectionFlag)]);
+  return mokvCommand(['repl', '-c', tree, ...flagWords(given, isConnectionFlag)]);
 }
 
 function waitThenGet(options: readonly Option[], words: readonly string[]) {

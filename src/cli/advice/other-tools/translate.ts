@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { advice, type Hint } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { flagLength, withFlags } from '../../framework/arguments/command-name.ts';
 import { endOfFlags, isFlag } from '../../framework/arguments/split-words.ts';
@@ -103,7 +104,7 @@ function checkCount(name: string, usage: string, count: number): void {
 }
 
 /** Quotes and joins words so that a POSIX shell and the REPL parse them identically. */
-export function formatCommandLine(words: readonly string[]): string {
+function formatCommandLine(words: readonly string[]): string {
   return words.map(shellWord).join(' ');
 }
 
@@ -117,6 +118,6 @@ export function formatReplLine({ words, operations }: Translation): string {
 }
 
 /** Creates an error that suggests a command instead of running it. */
-export function suggestionError(line: string, reason: string): MokvError {
-  return new MokvError('USAGE', reason, { hint: `write it as: ${line}` });
+export function suggestionError(line: Hint, reason: string): MokvError {
+  return new MokvError('USAGE', reason, { hint: advice`write it as: ${line}` });
 }

@@ -1,6 +1,7 @@
 import type { Option } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { type Hint, mokvCommand } from '../../../shared/text/hint.ts';
 import { invitationPrefix } from '../../../shared/text/secret-text.ts';
 import {
   commandIndex,
@@ -17,7 +18,6 @@ import { withLowerCaseNames } from './lowercase-names.ts';
 import {
   findForeign,
   foreignCommands,
-  formatCommandLine,
   formatReplLine,
   overviewHint,
   suggestionError,
@@ -37,8 +37,8 @@ export async function withAdvice(context: CommandContext, error: MokvError): Pro
 }
 
 /** Also hides the pieces of an invitation that the shell has split, which `redactSecrets` cannot recognize. */
-function withInvitationAdvice({ message, hint }: MokvError): MokvError {
-  const isMisplaced = /^(unknown command|too many arguments)/.test(message);
+function withInvitationAdvice({ message, hint, metadata }: MokvError): MokvError {
+  const isMisplaced = metadata.reason === 'misplaced-word';
   return new MokvError('USAGE', message.replace(/[\w.-]{32,}/g, '…'), {
     hint: isMisplaced
       ? "to join, run 'mokv serve --join TOKEN' from your shell, with the token in quotes if it contains spaces or line breaks"
@@ -72,14 +72,14 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
     start > commandIndex(words) ? 'command flags must come after the command name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
-  return suggestionError(`mokv ${formatCommandLine(line)}`, reason ?? why);
+  return suggestionError(mokvCommand(line), reason ?? why);
 }
 
 /** Only the REPL has a client pool. It cannot run the `repl -c` that wraps a transaction. */
-function formatSuggestion({ clients }: CommandContext, translation: Translation): string {
+function formatSuggestion({ clients }: CommandContext, translation: Translation): Hint {
   return clients && translation.operations
     ? formatReplLine(translation)
-    : `mokv ${formatCommandLine(translation.words)}`;
+    : mokvCommand(translation.words);
 }
 
 function overviewError(

@@ -227,7 +227,7 @@ describe('the resolved connection', () => {
       cluster: own,
     });
     const message = `n1 belongs to cluster ${other}, but the client expects cluster ${own}`;
-    const metadata = { reason: 'other-cluster' };
+    const metadata = { reason: 'other-cluster' } as const;
     server.behavior = () => new MokvError('UNAVAILABLE', message, { hint: 'start', metadata });
     expect(await mokv('get a')).toEqual({
       exit: 6,

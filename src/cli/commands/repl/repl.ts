@@ -1,3 +1,4 @@
+import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Words } from '../../framework/arguments/split-words.ts';
@@ -32,11 +33,11 @@ concurrently, which is much faster. Type help in the REPL to list its commands.`
   action: repl,
 });
 
-function excessHint({ operands }: Words): string {
+function excessHint({ operands }: Words): Hint {
   const line = operands.map(shellWord).join(' ');
   return operands.length === 1
-    ? `to run a script: mokv repl < ${line}`
-    : `to run a command: mokv repl -c ${shellWord(line)}`;
+    ? advice`to run a script: ${sh`mokv repl`} < ${line}`
+    : advice`to run a command: ${sh`mokv repl -c=${line}`}`;
 }
 
 async function repl(run: Run<typeof flags>): Promise<void> {

@@ -26,7 +26,8 @@ async function hintFor(refused: string, flags: AddressOptions = {}): Promise<str
     metadata: { refused },
     hint: unreachableHint,
   });
-  return noClusterHint(error, await resolveConnection(environment, flags), environment);
+  const connection = await resolveConnection(environment, flags);
+  return noClusterHint(error, connection, environment)?.toString();
 }
 
 it('suggests starting a stopped local node, or using mokv dev', async () => {

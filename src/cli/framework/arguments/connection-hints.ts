@@ -3,10 +3,11 @@ import { unreachableHint } from '../../../client/connection/connection-failure.t
 import { readDevCluster } from '../../../client/contexts/dev-cluster-file.ts';
 import { defaultCertDir, systemCertDir } from '../../../client/contexts/local-node.ts';
 import { devSource, type ResolvedConnection } from '../../../client/contexts/resolve-connection.ts';
-import type { MokvError } from '../../../shared/errors.ts';
+import { hintOf, type MokvError } from '../../../shared/errors.ts';
 import { errorChain } from '../../../shared/failures.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { formatHostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
+import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { type Environment, variableNames } from '../environment.ts';
 
@@ -18,7 +19,7 @@ export function noClusterHint(
   error: MokvError,
   connection: ResolvedConnection,
   environment: Environment,
-): string | undefined {
+): Hint | undefined {
   // Keep a more specific hint set by the command.
   if (error.hint !== unreachableHint && !isMissingFile(error)) return undefined;
   const { endpoints, security } = connection;
@@ -33,13 +34,13 @@ export function noClusterHint(
   // Don't suggest environment variables when a flag would override them.
   const sources = [source, endpoints.source, connection.context.source];
   if (security.type === 'insecure' || sources.some((one) => one.startsWith('flag '))) {
-    return `${fix ?? error.hint}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
+    return advice`${fix ?? hintOf(error) ?? ''}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
   }
   const variables = (['endpoints', 'cacert', 'cert', 'key'] as const).map(
     (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
   );
   // Suggest the dev cluster, but never fall back to it automatically: it is temporary, so writes to it would be lost.
-  return `${fix ?? error.hint}; to use the running 'mokv dev' instead, run in your shell: export ${variables.join(' ')}`;
+  return advice`${fix ?? hintOf(error) ?? ''}; to use the running 'mokv dev' instead, run in your shell: export ${variables.join(' ')}`;
 }
 
 /** Whether one of the configured endpoints (as opposed to another member) refused the connection. */
@@ -60,11 +61,12 @@ function connectionHint(
   source: string,
   environment: Environment,
   what: 'address' | 'path',
-): string | undefined {
-  const [kind, name] = source.split(' ');
+): Hint | undefined {
+  const [kind, name = ''] = source.split(' ');
   const check = what === 'path' ? 'check the path' : unreachableHint;
   if (kind === 'flag') return `${check} in ${name}`;
-  if (kind === 'context') return `${check} in context ${name} ('mokv context show ${name}')`;
+  if (kind === 'context')
+    return advice`${check} in context ${name} ('${sh`mokv context show ${name}`}')`;
   if (kind === 'env') {
     const names = (['endpoints', 'cacert', 'cert', 'key', 'access'] as const)
       .filter((key) => environment[key] !== undefined)
@@ -73,7 +75,7 @@ function connectionHint(
   }
   if (what === 'path') return serviceCredentialsHint();
   const isService = defaultCertDir(environment) === systemCertDir;
-  return `start your node with '${isService ? 'systemctl start mokv' : 'mokv serve'}'`;
+  return advice`start your node with '${isService ? 'systemctl start mokv' : sh`mokv serve`}'`;
 }
 
 function serviceCredentialsHint(): string | undefined {

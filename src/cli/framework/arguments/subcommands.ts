@@ -5,7 +5,10 @@ import { type CommandContext, visibleCommands } from '../command-context.ts';
 
 /** Reports a missing or unknown subcommand as an error that lists or suggests valid subcommands. */
 export function rejectUnknownSubcommand(group: Command, path: string): void {
-  group.allowExcessArguments().action(() => group.error(unknownSubcommand(group, path).join('\n')));
+  const code = 'commander.unknownCommand';
+  group
+    .allowExcessArguments()
+    .action(() => group.error(unknownSubcommand(group, path).join('\n'), { code }));
 }
 
 function unknownSubcommand(group: Command, path: string): readonly [message: string, hint: string] {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
+import type { Hint } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
 
@@ -78,33 +78,33 @@ export function printJsonList(
 }
 
 /** Prints an informational note on stderr. Suppressed by --quiet and by JSON output. */
-export async function printNote(run: LocalRun, note: string, hint?: string): Promise<void> {
+export async function printNote(run: LocalRun, note: string, hint?: Hint): Promise<void> {
   if (!isJson(run.options.output)) await printMessage(run, note, hint);
 }
 
 /** Like printNote, but also prints when the output is JSON. */
-export function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
+export function printWarning(run: LocalRun, warning: string, hint?: Hint): Promise<void> {
   run.onReport?.({ type: 'warning', message: warning });
   return printMessage(run, warning, hint);
 }
 
-async function printMessage(run: LocalRun, message: string, hint?: string): Promise<void> {
+async function printMessage(run: LocalRun, message: string, hint?: Hint): Promise<void> {
   if (!run.options.quiet)
     await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
 }
 
 /** Returns a callback that prints notes on stderr. Like errors, they appear even with --quiet or JSON output. */
-export function noteWriter({ stderr }: Pick<CommandContext, 'stderr'>) {
-  return (message: string, hint?: string) => void stderr.write(formatStderrMessage(message, hint));
+export function noteWriter({
+  stderr,
+  environment,
+}: Pick<CommandContext, 'stderr'> & Partial<CommandContext>) {
+  return (message: string, hint?: Hint) =>
+    void stderr.write(formatStderrMessage(message, hint, environment?.program));
 }
 
-/**
- * Formats an error or note for stderr. Replaces "mokv" in the hint with `program`, so that the suggested command works
- * when mokv is not on PATH.
- */
-export function formatStderrMessage(message: string, hint?: string, program = 'mokv'): string {
-  const runnable = hint?.replaceAll(/(?<='|: |&& )mokv(?= [a-z-])/g, () => shellWord(program));
-  const hintLine = runnable === undefined ? '' : `hint: ${escapeLine(runnable)}\n`;
+/** Formats an error or note for stderr. `program` makes a suggested command work when mokv is not on PATH. */
+export function formatStderrMessage(message: string, hint?: Hint, program?: string): string {
+  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint.toString(program))}\n`;
   return `mokv: ${escapeLine(message)}\n${hintLine}`;
 }
 

@@ -14,7 +14,7 @@ export function createUserSigner({ requireAuthority, caBundle }: AuthoritySource
     );
     const authority = await requireAuthority().catch((cause: unknown) => {
       if (!(cause instanceof MokvError)) throw cause;
-      const metadata = { reason: noAuthorityReason };
+      const metadata = { reason: noAuthorityReason } as const;
       throw new MokvError('CONDITION_FAILED', cause.message, { hint: cause.hint, metadata, cause });
     });
     return signUserCertificate(authority, request);

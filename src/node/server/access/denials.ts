@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Policy } from './policy.ts';
 import type { AccessQuery } from './policy-explanation.ts';
@@ -56,7 +57,7 @@ export function denialError(
 
 /**
  * Returns the command that grants the permission, or undefined if the user is not a cluster user. The key is included
- * only if it is safe to paste into a shell.
+ * only if it is short and plain.
  */
 export function grantCommand(
   { subjects }: Subjects,
@@ -64,10 +65,11 @@ export function grantCommand(
 ): string | undefined {
   const subject = subjects.get(user);
   if (subject === undefined || action === 'peer') return undefined;
-  const command = `mokv ${subject.isRole ? 'role' : 'user'} grant ${user} --${formatAction(action)}`;
-  if (action === 'admin' || action === 'observe') return command;
-  if (!/^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object)) return `${command} PREFIX/`;
-  return `${command} ${object.endsWith('*') ? `'${object}'` : object}`;
+  const [kind, flag] = [subject.isRole ? 'role' : 'user', formatAction(action)];
+  if (action === 'admin' || action === 'observe')
+    return `${sh`mokv ${kind} grant ${user} --${flag}`}`;
+  const key = /^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object) ? object : 'PREFIX/';
+  return `${sh`mokv ${kind} grant ${user} --${flag}=${key}`}`;
 }
 
 export function policyLine(user: string, action: Action, object: string): string {
