@@ -11,6 +11,7 @@ import {
   tlsPemsOf,
 } from '../shared/formats/pem.ts';
 import { buildCaBundle, lacksRoot } from '../shared/net/ca-bundle.ts';
+import { verifyingOptions } from '../shared/net/tls-client.ts';
 import { unixTimeMs } from '../shared/time/unix-time.ts';
 import { LeaderBalancer, LeaderBalancerConfig } from './leader-balancer.ts';
 import { balancerName, SeedResolver } from './seed-resolver.ts';
@@ -30,5 +31,8 @@ export function createSsl(ca: Buffer, key: Buffer, cert: Buffer): ChannelCredent
     // grpc-js channel never rebuilds its TLS context, so the CA cannot be removed from the bundle when it expires.
     allowPartialTrustChain: all.some((one) => lacksRoot(one, all)),
   };
-  return credentials.createFromSecureContext(buildSecureContext(options, 'cert'));
+  return credentials.createFromSecureContext(
+    buildSecureContext(options, 'cert'),
+    verifyingOptions({}),
+  );
 }

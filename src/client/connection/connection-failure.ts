@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
+import type { PeerCertificate } from 'node:tls';
 import { MokvError } from '../../shared/errors.ts';
 import {
   describeVerifyError,
@@ -8,6 +8,7 @@ import {
 } from '../../shared/net/certificate-validity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
+import { connectTls } from '../../shared/net/tls-client.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
@@ -75,7 +76,7 @@ type Outcome =
   | { readonly type: 'closed' | 'silent' };
 
 /** Waits for `event`, an error, a close or a timeout, then destroys the socket. */
-function probe(socket: Socket, event: 'data' | 'secureConnect'): Promise<Outcome> {
+function probe(socket: Socket, event: 'data' | 'secure'): Promise<Outcome> {
   return new Promise((resolve) => {
     const finish = (outcome: Outcome): void => {
       socket.destroy();
@@ -100,7 +101,7 @@ type TlsOutcome = Outcome & {
 async function tryTls(endpoint: DialTarget, credentials: TlsSecurity): Promise<TlsOutcome> {
   let afterHandshake = false;
   let peerCertificate: TlsOutcome['peerCertificate'] = {};
-  const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
+  const socket = connectTls(tlsOptions(endpoint, credentials));
   // Capture the certificate early: if verification fails, Node.js closes the socket and the certificate is lost.
   socket.prependOnceListener('secure', () => {
     peerCertificate = socket.getPeerCertificate();
@@ -303,10 +304,9 @@ function tryPlainText(endpoint: DialTarget): Promise<Outcome> {
   return probe(socket, 'data');
 }
 
-/** Probes for TLS support, without sending a client certificate or verifying the server's. */
+/** Probes for TLS support, without sending a client certificate. Any handshake counts, even if verification fails. */
 async function isTlsServer(endpoint: DialTarget): Promise<boolean> {
-  const socket = connectTls({ ...dialOptions(endpoint), rejectUnauthorized: false });
-  const result = await probe(socket, 'secureConnect');
+  const result = await probe(connectTls(dialOptions(endpoint)), 'secure');
   return result.type === 'failed' ? isAlert(result.error.code ?? '') : result.type === 'answered';
 }
 

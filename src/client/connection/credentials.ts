@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -25,6 +24,7 @@ import { decodeText } from '../../shared/formats/text.ts';
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf, describeValidityError } from '../../shared/net/certificate-validity.ts';
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
+import { sniOptions } from '../../shared/net/tls-client.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
@@ -207,8 +207,7 @@ export function createTokenCredentials(
       authorities: trusted?.map(({ certificate }) => certificate),
     };
   };
-  const createContext = (ca: string | undefined) =>
-    buildSecureContext({ ca, minVersion: 'TLSv1.2' }, files.cacert);
+  const createContext = (ca: string | undefined) => buildSecureContext({ ca }, files.cacert);
   let current = read();
   let context = createContext(current.ca);
   const secureContext = (): SecureContext => {
@@ -290,7 +289,7 @@ function loadIdentity(pems: Pems<Buffer>, files: CredentialFiles): Identity {
     pems,
     trusted,
     ca,
-    context: buildSecureContext({ ...tlsPemsOf(pair), ca, minVersion: 'TLSv1.2' }, files.cert),
+    context: buildSecureContext({ ...tlsPemsOf(pair), ca }, files.cert),
     certificate: pair.chain[0].certificate,
     chain: pair.chain.map(({ certificate }) => certificate),
     authorities: trusted.map(({ certificate }) => certificate),
@@ -379,11 +378,7 @@ export function tlsOptions(
     noDelay: true,
     secureContext: secureContext(),
     ALPNProtocols: ['h2'],
-    // Override NODE_TLS_REJECT_UNAUTHORIZED=0, which would send the token to an unverified server.
-    ...(token && { rejectUnauthorized: true }),
-    // Omit SNI for an IP address (RFC 6066 §3). Don't pass an empty `servername` instead, because Deno then never
-    // finishes connecting.
-    ...(isIP(name) === 0 && { servername: name }),
+    ...sniOptions(name),
     checkServerIdentity: (_host, certificate) => {
       if (acceptsSharedName && hasSharedServerName(certificate)) return undefined;
       return checkServerIdentity(name, certificate);

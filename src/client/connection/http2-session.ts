@@ -1,13 +1,15 @@
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
+  // biome-ignore lint/style/noRestrictedImports: the session runs over a socket from connectTls.
   connect as connectHttp2,
   type OutgoingHttpHeaders,
 } from 'node:http2';
 import { connect as connectPlain, type Socket } from 'node:net';
-import { connect as connectTls, type SecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { type DialTarget, dialOptions, resolver } from '../../shared/net/resolver.ts';
+import { connectTls } from '../../shared/net/tls-client.ts';
 import { connectionLostError } from './call-status.ts';
 import { type ClientSecurity, tlsOptions } from './credentials.ts';
 

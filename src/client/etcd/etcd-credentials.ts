@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { isIP, type Socket } from 'node:net';
-import { connect, type SecureContext } from 'node:tls';
+import type { Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
+import { connectTls, sniOptions } from '../../shared/net/tls-client.ts';
 
 /**
  * Channel credentials that expose what grpc-js hides: the number of bytes received and the cause of a TLS failure. They
@@ -45,8 +46,8 @@ export class EtcdCredentials extends ChannelCredentials {
     this.#socket = socket;
     const [host, secureContext] = [this.#host, this.#secureContext];
     if (secureContext === undefined) return socket;
-    const serverName = isIP(host) === 0 && { servername: host };
-    const secured = connect({ socket, host, ...serverName, secureContext, ALPNProtocols: ['h2'] });
+    const server = { socket, host, ...sniOptions(host) };
+    const secured = connectTls({ ...server, secureContext, ALPNProtocols: ['h2'] });
     secured.on('error', (error: Error) => {
       this.tlsError = error;
     });

@@ -176,7 +176,8 @@ export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'ke
 /** @throws CONFIG if OpenSSL rejects the credentials, e.g. because the key is too short. */
 export function buildSecureContext(options: SecureContextOptions, certFile: string): SecureContext {
   try {
-    return createSecureContext(options);
+    // NODE_OPTIONS can lower the default version.
+    return createSecureContext({ minVersion: 'TLSv1.2', ...options });
   } catch (error) {
     throw configError(`TLS cannot use ${certFile}: ${messageOf(error)}`, error);
   }

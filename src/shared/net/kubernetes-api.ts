@@ -1,13 +1,13 @@
-import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
+import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../errors.ts';
 import { readSmallText } from '../files/small-file.ts';
-import { parseCertificates } from '../formats/pem.ts';
+import { buildSecureContext, parseCertificates } from '../formats/pem.ts';
 import { unixTimeMs } from '../time/unix-time.ts';
 import { buildCaBundle } from './ca-bundle.ts';
 import { dialOptions } from './resolver.ts';
+import { connectTls, sniOptions } from './tls-client.ts';
 
 const limits = { callMs: 5000 } as const;
 
@@ -35,7 +35,7 @@ export interface FieldManager {
 }
 
 /** Creates an in-cluster API client. @throws CONFIG if not running in a pod. */
-export function inClusterApi(): KubernetesApi {
+export function inClusterApi(directory = accountDirectory): KubernetesApi {
   // biome-ignore lint/style/noProcessEnv: the kubelet sets these variables; they are not mokv settings.
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
   if (!host || !port) {
@@ -47,7 +47,7 @@ export function inClusterApi(): KubernetesApi {
       },
     );
   }
-  const server = { host, port };
+  const server = { host, port, directory };
   return {
     get: async (object) => {
       const response = await call(server, object, { method: 'GET', query: '' });
@@ -65,6 +65,7 @@ export function inClusterApi(): KubernetesApi {
 interface Server {
   readonly host: string;
   readonly port: string;
+  readonly directory: string;
 }
 
 interface ApiResponse {
@@ -74,13 +75,13 @@ interface ApiResponse {
 
 /** Reads the credentials on every call, because the kubelet rotates the token. */
 async function call(
-  { host, port }: Server,
+  { host, port, directory }: Server,
   { apiVersion, kind, name }: ObjectName,
   { method, query, body }: { method: string; query: string; body?: string },
 ): Promise<ApiResponse> {
   try {
     const [content = '', token, namespace] = await Promise.all(
-      ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(accountDirectory, file))),
+      ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(directory, file))),
     );
     const ca = buildCaBundle(parseCertificates({ name: 'ca.crt', content }), unixTimeMs());
     const group = apiVersion.includes('/') ? 'apis' : 'api';
@@ -90,11 +91,12 @@ async function call(
       'content-type': 'application/apply-patch+yaml',
     };
     const signal = AbortSignal.timeout(limits.callMs);
+    const server = { ...dialOptions({ host, port: Number(port) }), ...sniOptions(host) };
+    const secureContext = buildSecureContext({ ca }, 'ca.crt');
+    // The default agent would use a proxy if NODE_USE_ENV_PROXY is set.
+    const createConnection = () => connectTls({ ...server, secureContext });
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(
-        { ...dialOptions({ host, port: Number(port) }), ca, method, path, headers, signal },
-        resolve,
-      )
+      request({ host, port, createConnection, method, path, headers, signal }, resolve)
         .on('error', reject)
         .end(body);
     });

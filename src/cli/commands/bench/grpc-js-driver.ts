@@ -1,3 +1,4 @@
+import type { PeerCertificate } from 'node:tls';
 import {
   type ChannelCredentials,
   type ChannelOptions,
@@ -14,6 +15,7 @@ import {
   tlsOptions,
 } from '../../../client/connection/credentials.ts';
 import type { ResolvedConnection } from '../../../client/contexts/resolve-connection.ts';
+import { verifyingOptions } from '../../../shared/net/tls-client.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import '../../../grpc-js/index.ts';
 import { onAbort } from '../../../shared/async/abort.ts';
@@ -119,14 +121,15 @@ function channelCredentials(
   security: TlsSecurity,
 ): ChannelCredentials {
   const checks = endpoints.map((endpoint) => tlsOptions(endpoint, security).checkServerIdentity);
-  const tls = credentials.createFromSecureContext(security.secureContext(), {
-    rejectUnauthorized: true,
-    // grpc-js does not report which server it dialed, so accept a certificate that matches any of the endpoints.
-    checkServerIdentity: (name, certificate) => {
-      const errors = checks.map((check) => check?.(name, certificate));
-      return errors.includes(undefined) ? undefined : errors[0];
-    },
-  });
+  // grpc-js does not report which server it dialed, so accept a certificate that matches any of the endpoints.
+  const checkServerIdentity = (name: string, certificate: PeerCertificate) => {
+    const errors = checks.map((check) => check?.(name, certificate));
+    return errors.includes(undefined) ? undefined : errors[0];
+  };
+  const tls = credentials.createFromSecureContext(
+    security.secureContext(),
+    verifyingOptions({ checkServerIdentity }),
+  );
   const { token } = security;
   if (token === undefined) return tls;
   const bearer = credentials.createFromMetadataGenerator((_, done) => {

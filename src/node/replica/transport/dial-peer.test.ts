@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, setDefaultAutoSelectFamily } from 'node:net';
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fakeDns } from '../../../../test/support/fake-dns.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { PortForward } from '../../../../test/support/processes/port-forward.ts';
@@ -44,9 +44,13 @@ describe('the identity of a dialed server', () => {
     expect(request?.to).toBe('go');
   });
 
-  it('must be signed by the CA', async () => {
+  it('must be signed by the CA, despite NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
+    vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const one = await peers.start('n1');
-    const stranger = await peers.startWith('n2', peersOnly(await (await testPki()).peer('n2')));
+    const { ca } = await peers.pki.peer('n2');
+    const foreign = await (await testPki()).peer('n2');
+    const stranger = await peers.startWith('n2', peersOnly({ ...foreign, ca }));
     one.transport.send(heartbeat(one, stranger, 1));
     await until('the failure', () => some(one.failed));
     expect(stranger.messages).toEqual([]);

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { connect, isIP, type Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { onAbort, race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
@@ -12,6 +12,7 @@ import {
 } from '../../../shared/net/certificate-validity.ts';
 import { type HostPort, parseHostPort } from '../../../shared/net/host-port.ts';
 import { dialOptions, resolver } from '../../../shared/net/resolver.ts';
+import { connectTls, sniOptions } from '../../../shared/net/tls-client.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ServerId } from '../../raft/membership/configuration.ts';
@@ -142,11 +143,11 @@ async function plaintextHandshake(
   return greetedId !== undefined;
 }
 
-/** Whether the server responds to a TLS handshake. No certificate is presented or verified. */
+/** Whether the server responds to a TLS handshake, even if verification then fails. No certificate is presented. */
 async function supportsTls(socket: Socket): Promise<boolean> {
-  const tls = connectTls({ socket, rejectUnauthorized: false });
+  const tls = connectTls({ socket });
   const hasResponded = await new Promise<boolean>((resolve) => {
-    tls.once('secureConnect', () => resolve(true));
+    tls.once('secure', () => resolve(true));
     tls.on('error', (error) =>
       resolve('code' in error && /^ERR_SSL_.*ALERT/.test(`${error.code}`)),
     );
@@ -208,8 +209,8 @@ async function upgradeToTls(
     socket,
     secureContext: secureContextOf(security.options()),
     ALPNProtocols: protocols,
-    // A server name must not be an IP address (RFC 6066 §3).
-    ...(isIP(host) === 0 ? { servername: host } : { host }),
+    host,
+    ...sniOptions(host),
     checkServerIdentity: (_, certificate) =>
       checkPeerIdentity(server, certificate, security.nodeIdOf),
   });
