@@ -32,8 +32,8 @@ export function managedHomeForEachTest() {
     return rm(home, { recursive: true, force: true });
   });
   const path = (name: string) => join(home, '.mokv', name);
-  const load = (flags: Flags = {}) =>
-    loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n1', canBeManaged: true });
+  const load = (flags: Flags = {}, env: ConfigInput['env'] = {}) =>
+    loadConfig({ flags, env, home, cwd: home, hostname: 'n1', canBeManaged: true });
   return {
     log,
     warnings,

@@ -29,6 +29,8 @@ export type ConnectionEnvironment = Readonly<
 > & {
   /** Undefined if the user has no home directory, e.g. in a minimal container. */
   readonly home: string | undefined;
+  /** Set if `insecure` is not inherited, but holds the flag of the REPL or dashboard that runs the command. */
+  readonly isInsecureFlag?: boolean;
 };
 
 export function readConnectionEnvironment(): ConnectionEnvironment {

@@ -5,6 +5,7 @@ import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
 import { ownValue } from '../../shared/own-value.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
+import { optionNames } from '../option-names.ts';
 import type { Access } from './access-file.ts';
 import {
   type ConnectionEnvironment,
@@ -19,6 +20,7 @@ import type { SavedContext, SavedContexts } from './parse-contexts.ts';
 import {
   credentialOf,
   findSetting,
+  findTlsSetting,
   type Layer,
   type LayerSettings,
   type ResolvedSecurity,
@@ -101,6 +103,7 @@ export async function resolveConnection(
   const layers = options.hasIdentity ? all : restrictTokenScope(all, contextLayer);
   const directory = defaultCertDir(environment);
   const security = resolveSecurity(directory, layers);
+  rejectDowngrade(security, contextLayer, options);
   const { value, source } = findSetting(layers, 'endpoints') ?? {
     value: await localEndpoints(directory, security, Boolean(hasOwn)),
     source: 'default',
@@ -117,6 +120,20 @@ export async function resolveConnection(
     }),
     security,
   };
+}
+
+/** Throws USAGE if MOKV_INSECURE, which may have been exported for another cluster, overrides a context's TLS settings. */
+function rejectDowngrade(
+  security: ResolvedSecurity,
+  context: Layer,
+  options: AddressOptions,
+): void {
+  if (security.type !== 'insecure' || !security.source.startsWith('env ')) return;
+  const setting = findTlsSetting(context.given);
+  if (setting === undefined || options.hasIdentity) return;
+  throw new MokvError('USAGE', `${security.source} would disable TLS for ${setting.source}`, {
+    hint: `unset ${variableNames.insecure}; to connect without TLS, use ${optionNames.plainText}`,
+  });
 }
 
 /** A context that trusts public CAs remembers nothing, because a former member's next owner could get its token. */
@@ -260,18 +277,17 @@ function layerFromAccess({ endpoints, serverName, ca, cert, key, token }: Access
 }
 
 function layerFromVariables(environment: ConnectionEnvironment): Layer {
-  const { insecure: text, ...texts } = environment;
+  const { insecure: text, isInsecureFlag, ...texts } = environment;
   const name = variableNames.insecure;
-  const insecure =
-    text === undefined ? undefined : { value: parseBoolean(text, name), source: `env ${name}` };
+  const source = isInsecureFlag ? 'flag --insecure' : `env ${name}`;
+  const insecure = text === undefined ? undefined : { value: parseBoolean(text, name), source };
   const given = collectSettings(texts, (setting) => `env ${variableNames[setting]}`);
   const token = inline(texts.token, variableNames.token, `env ${variableNames.token}`);
   return { insecure, given: withToken(given, token) };
 }
 
 /**
- * Converts a saved context to a settings layer. A context without `insecure` requires TLS, and environment variables
- * cannot override that.
+ * Converts a saved context to a settings layer. A context without `insecure` requires TLS.
  */
 function layerFromContext(
   name: string | undefined,

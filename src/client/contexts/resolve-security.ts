@@ -47,6 +47,10 @@ export function findSetting(
   return layers.map(({ given }) => given[setting]).find((given) => given !== undefined);
 }
 
+export function findTlsSetting(given: LayerSettings): Sourced<string> | undefined {
+  return identitySettings.map((name) => given[name]).find((one) => one !== undefined);
+}
+
 /** Returns the layer's token, certificate or key setting, if any. */
 export function credentialOf({ given }: Layer): Sourced<string> | undefined {
   return given.tokenFile ?? given.cert ?? given.key;
@@ -106,7 +110,7 @@ export function rejectConflictingCredentials(
  */
 function findInsecureSource(layers: readonly Layer[]): string | undefined {
   for (const { insecure, given } of layers) {
-    const identity = identitySettings.map((name) => given[name]).find((one) => one !== undefined);
+    const identity = findTlsSetting(given);
     if (insecure?.value && identity !== undefined) {
       throw new MokvError(
         'USAGE',

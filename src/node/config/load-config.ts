@@ -66,6 +66,9 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const check = (written: RawSetting): void => {
     const base = written.source.type === 'file' ? dirname(written.source.path) : input.cwd;
     const value = checkValue(written, { home: input.home, base });
+    // The file remains the source if a variable repeats it, because the variable alone cannot drop TLS.
+    const isRepeated = written.key === 'insecure' && checked.get('insecure')?.value === value;
+    if (isRepeated && written.source.type === 'environment') return;
     checked.set(written.key, { ...written, value });
   };
   [...entries, ...settingsFromEnv(input), ...settingsFromFlags(input)].forEach(check);

@@ -87,6 +87,7 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
   const { dataDir, backup } = config;
   await rejectUnfinishedJoin(config);
   await checkDataDirectory(dataDir).catch(withConfigSource(loaded, ['data-dir']));
+  await rejectInheritedInsecure(loaded);
   await rejectForeignData(dataDir, config.nodeName).catch(
     withConfigSource(loaded, ['data-dir', 'node-name']),
   );
@@ -100,6 +101,16 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
   }
   await checkAddresses(loaded, log);
   if (config.bootstrap) await checkEmptyInputs(loaded, log);
+}
+
+/** The variable may have been exported for a client. Only a node that runs with TLS saves a copy of its policy. */
+async function rejectInheritedInsecure({ config, sources }: LoadedConfig): Promise<void> {
+  if (config.security !== undefined || sources.insecure.type !== 'environment') return;
+  if (!(await exists(policyCopyPath(config.dataDir)))) return;
+  const message = `MOKV_INSECURE would disable TLS for ${config.dataDir}, which has been served with TLS`;
+  throw new MokvError('CONFIG', message, {
+    hint: 'unset MOKV_INSECURE; to give anyone full access to this data, pass --insecure or set insecure in the config file',
+  });
 }
 
 /**

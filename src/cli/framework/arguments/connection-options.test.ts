@@ -50,6 +50,23 @@ describe('a command without TLS', () => {
     });
   });
 
+  it.each(['cacert: ca.pem', 'cert: c.pem, key: k.pem', 'tokenFile: t', 'serverName: kv'])(
+    'needs the flag if the context has %s',
+    async (setting) => {
+      await save(
+        `current: prod\ncontexts:\n  prod: { endpoints: ['${server.endpoint}'], ${setting} }\n`,
+      );
+      const inherited = { insecure: 'true' };
+      for (const line of ['get a', 'get a -e SERVER', 'repl --commands get\ta']) {
+        expect(await mokv(line, inherited)).toMatchObject({
+          exit: 2,
+          stderr: expect.stringContaining('env MOKV_INSECURE would disable TLS for context prod'),
+        });
+        expect(await mokv(`${line} --insecure`, inherited)).toMatchObject({ exit: 0, stderr: '' });
+      }
+    },
+  );
+
   it('is not enabled by an ambiguous variable', async () => {
     expect(await mokv('get a', { insecure: 'yes' })).toMatchObject({
       exit: 2,

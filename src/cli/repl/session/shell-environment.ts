@@ -26,6 +26,7 @@ export function environmentFor(environment: Environment, options: AddressOptions
     ...pickOverrides(identity, replacesAll),
     // Certificate flags override an insecure setting from the environment, and vice versa.
     ...pickOverrides({ insecure }, context !== undefined || isIdentityGiven),
+    ...(insecure && { isInsecureFlag: true }),
   };
 }
 

@@ -1,0 +1,50 @@
+import { writeFile } from 'node:fs/promises';
+import { describe, expect, it } from 'vitest';
+import { freePorts } from '../../../test/support/free-port.ts';
+import { managedHomeForEachTest } from '../../../test/support/managed-home.ts';
+import type { ConfigInput } from '../config/config-source.ts';
+import { startNode } from '../embed.ts';
+import { checkStart, prepareStart } from './prepare-start.ts';
+
+const home = managedHomeForEachTest();
+
+describe('MOKV_INSECURE', () => {
+  const inherit = (flags: ConfigInput['flags'] = {}) => home.load(flags, { MOKV_INSECURE: 'true' });
+
+  async function serveOnce(config: { insecure?: true }): Promise<void> {
+    const [rpc, gossip] = await freePorts(2);
+    await using _ = await startNode({
+      home: home.path('..'),
+      config: {
+        ...config,
+        'node-name': 'n1',
+        'rpc-port': `${rpc}`,
+        'bind-addr': `127.0.0.1:${gossip}`,
+        'metrics-port': '0',
+      },
+      logger: () => undefined,
+    });
+  }
+
+  it('removes TLS from a data directory only together with the flag or the key', async () => {
+    await serveOnce({});
+    const config = home.path('mokv.yaml');
+    await writeFile(config, 'insecure: false\n');
+    for (const start of [prepareStart, checkStart]) {
+      for (const flags of [{}, { 'config-file': config }]) {
+        await expect(start(await inherit(flags), home.log)).rejects.toMatchObject({
+          code: 'CONFIG',
+          message: expect.stringContaining('has been served with TLS'),
+        });
+      }
+    }
+    await writeFile(config, 'insecure: true\n');
+    for (const flags of [{ insecure: true }, { 'config-file': config }])
+      expect(await prepareStart(await inherit(flags), home.log)).toEqual([]);
+  });
+
+  it('is enough for a data directory that has never had TLS', async () => {
+    await serveOnce({ insecure: true });
+    expect(await prepareStart(await inherit(), home.log)).toEqual([]);
+  });
+});
