@@ -77,6 +77,7 @@ export const markNames = [
   'removedNodeReturned',
   'removedNodeCampaigned',
   'replacedDirectoryStopped',
+  'purgeErased',
   'replacedProposalAnswered',
   'requestForgotten',
   'restartAfterSegmentsWereRemoved',

@@ -19,6 +19,7 @@ import { Nemesis } from './faults/nemesis.ts';
 import { Operator } from './faults/operator.ts';
 import { Outsiders } from './faults/outsiders.ts';
 import { History } from './history.ts';
+import { findFileBefore } from './machine/data-directory.ts';
 import { Machine } from './machine/machine.ts';
 import { type MarkName, Marks } from './marks.ts';
 import { Gossip } from './network/gossip.ts';
@@ -63,6 +64,8 @@ const limits = {
   /** The leadership has settled once it has not changed for this many election timeouts. */
   electionTimeoutsSettled: 12,
   electionTimeoutsToSettle: 200,
+  /** The time allowed for two snapshots after a purge, with the longest pause between them. */
+  erasureMs: 30_000,
 } as const;
 
 /** The members of the newest committed configuration. */
@@ -86,6 +89,7 @@ export async function run(
     await simulation.awaitLeadership();
     await simulation.runTrials(faults);
     await simulation.quiesce();
+    await simulation.awaitErasure();
     simulation.checkEnd();
   } catch (error) {
     violation = simulation.failureOf(error);
@@ -253,6 +257,18 @@ class Simulation {
     const { electionTimeoutMs } = this.#profile.settings;
     await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToConverge);
     await this.#checkStableLeader(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
+  }
+
+  /** I35: no member keeps a file from before the last purge. */
+  async awaitErasure(): Promise<void> {
+    const { purgedIndex } = this.#watch.committedLog;
+    if (purgedIndex === 0) return;
+    const findLeftover = () => findFileBefore(this.#knownServers(), purgedIndex);
+    await this.#waitFor(() => !findLeftover(), limits.erasureMs);
+    const leftover = findLeftover();
+    if (leftover !== undefined)
+      throw new Violation('I35', `${leftover}, long after the purge at index ${purgedIndex}`);
+    this.#marks.hit('purgeErased');
   }
 
   /** I11: a leader that all nodes can reach is never disrupted, in particular not by a removed server. */

@@ -73,7 +73,8 @@ export class Store {
   #cluster: ClusterIdentity | undefined;
   /** Changes made by the entry being applied. */
   #changes: RevisionChange[] = [];
-  #restored = false;
+  /** The log index of the last purge that this object applied. Not replicated state. */
+  purgedIndex = 0;
 
   /** The store takes ownership of `state` and mutates it. */
   constructor(state: StoreState = emptyState()) {
@@ -255,10 +256,10 @@ export class Store {
     const batch = decodeCommands(entry.data);
     this.#advanceClocks(batch);
     this.#changes = [];
-    this.#restored = false;
+    const history = this.#history;
     const outcomes = batch.commands.map((command) => this.#process(command));
     this.past.forgetBefore(this.#history.compactedRevision);
-    return { outcomes, changes: this.#changes, restored: this.#restored };
+    return { outcomes, changes: this.#changes, restored: this.#history !== history };
   }
 
   /** Applies a log entry that carries the cluster identity. */
@@ -429,6 +430,7 @@ export class Store {
     const { bytes, revision } = this;
     let compactedRevision = 0;
     if (command.type === 'purge') {
+      this.purgedIndex = this.#appliedIndex;
       this.#retention.purge(command, this.#now);
       compactedRevision = this.#history.purge(command);
     } else {
@@ -494,7 +496,6 @@ export class Store {
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];
-    this.#restored = true;
     return { type: 'restored', revision, keys: this.keys };
   }
 

@@ -241,3 +241,35 @@ describe('a follower with less memory than its leader', () => {
     expect(cluster.c.status(cluster.now).lastIndex).toBe(cluster.c.commitIndex + 21);
   });
 });
+
+describe('after a purge', () => {
+  const firstIndexOf = (raft: Raft) => raft.lastEntries(0).firstIndex;
+
+  /** `c` still responds, but lacks the entries that the leader's snapshot covers. */
+  function purged(): Cluster {
+    const cluster = new Cluster();
+    cluster.holds = (message) =>
+      message.to === 'c' && message.type === 'appendEntries' && !message.heartbeat;
+    cluster.write(3);
+    cluster.a.eraseLog();
+    cluster.pass(50);
+    expect(cluster.a.awaitsSnapshot(cluster.a.commitIndex)).toBe(true);
+    cluster.snapshot(cluster.a);
+    cluster.pass(200);
+    expect(firstIndexOf(cluster.a)).toBe(1);
+    return cluster;
+  }
+
+  it('the leader keeps its log until a peer that is catching up has it', () => {
+    const cluster = purged();
+    expect(snapshotsUntilCurrent(cluster)).toBe(0);
+    expect(firstIndexOf(cluster.a)).toBe(cluster.a.commitIndex + 1);
+  });
+
+  it('the leader gives up on a stalled peer, which then gets the snapshot', () => {
+    const cluster = purged();
+    cluster.pass(30_000);
+    expect(firstIndexOf(cluster.a)).toBe(cluster.a.commitIndex + 1);
+    expect(snapshotsUntilCurrent(cluster)).toBe(1);
+  });
+});

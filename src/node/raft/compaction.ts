@@ -75,6 +75,27 @@ export function reclaimLogSpace(state: RaftState): void {
   deleteBefore(state, first);
 }
 
+/**
+ * Removes purged values from the disk. Seals the log's files, waits for a snapshot that covers them, and deletes them
+ * once the peers that keep up have their entries. Any other peer gets the snapshot. Purges that arrive in the meantime,
+ * or in the pause afterward, share the next snapshot.
+ */
+export function advanceErasure(state: RaftState): void {
+  const { erasure, persistence, snapshot, now } = state;
+  const { sealedIndex, durableIndex } = persistence;
+  if (sealedIndex === 0) {
+    if (!erasure.isDue || now < erasure.notBefore) return;
+    erasure.isDue = false;
+    persistence.seal();
+  } else if (
+    sealedIndex <= Math.min(snapshot?.index ?? 0, durableIndex) &&
+    sealedIndex < firstNeeded(state, (peer) => canCatchUp(state, peer))
+  ) {
+    persistence.eraseSealed();
+    erasure.notBefore = now + state.catchUp.waitMs;
+  }
+}
+
 function isLogNearlyFull({ log, settings }: RaftState): boolean {
   return log.memoryBytes >= limits.reserveShare * settings.logBytesMax;
 }

@@ -40,6 +40,8 @@ export interface SnapshotMeta {
   readonly removed?: readonly ServerId[];
   /** The removed members that may join again only when an operator adds them. */
   readonly expelled?: readonly ServerId[];
+  /** Local to a node: if its log still has this entry at startup, it may have purged values, and is erased. */
+  readonly eraseThrough?: number;
 }
 
 export const noBytes = new Uint8Array(0);

@@ -76,6 +76,10 @@ export function initialState(options: RaftOptions): RaftState {
     paceMs: 0,
     slowWritesMs: 0,
     catchUp: { logBytesMax: 0, waitMs: 0, waitingSince: undefined, cooldownUntil: 0 },
+    erasure: {
+      isDue: (durable.snapshot?.eraseThrough ?? 0) >= persistence.log.firstIndex,
+      notBefore: now,
+    },
     lastYield: undefined,
     unfitUntil: Number.NEGATIVE_INFINITY,
     handedOverAt: Number.NEGATIVE_INFINITY,

@@ -33,6 +33,7 @@ export class Persistence {
   #writtenSequence: WriteSequence = 0;
   #durableIndex: number;
   #submittedIndex: number;
+  #sealedIndex = 0;
   #inFlight: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
   #lastWrite = { ms: 0, endedAt: 0 };
   #pending: Pending = {};
@@ -55,6 +56,11 @@ export class Persistence {
   /** The log on disk matches the log in memory up to this index. */
   get durableIndex(): number {
     return this.#durableIndex;
+  }
+
+  /** The last entry in the files that `seal` closed, or 0 if none wait for `eraseSealed`. */
+  get sealedIndex(): number {
+    return this.#sealedIndex;
   }
 
   writeTimes(now: number): WriteTimes {
@@ -158,6 +164,18 @@ export class Persistence {
     this.#pending.compactTo = index;
   }
 
+  /** Sends later entries to a new file, since storage can delete only whole files. */
+  seal(): void {
+    this.#sealedIndex = this.#submittedIndex;
+    this.#pending.renewsFiles = true;
+  }
+
+  eraseSealed(): void {
+    this.compactThrough(Math.max(this.#sealedIndex, this.log.firstIndex - 1));
+    this.#sealedIndex = 0;
+    this.#pending.renewsFiles = true;
+  }
+
   /** Replaces the log with a snapshot. No entry counts as durable until the reset is written. */
   resetTo(snapshot: SnapshotMeta): void {
     this.log.resetTo(snapshot);
@@ -204,6 +222,7 @@ export class Persistence {
   #lowerWatermarks(index: number): void {
     this.#durableIndex = Math.min(this.#durableIndex, index);
     this.#submittedIndex = Math.min(this.#submittedIndex, index);
+    this.#sealedIndex = Math.min(this.#sealedIndex, index);
     if (this.#inFlight !== undefined) this.#inFlight.index = Math.min(this.#inFlight.index, index);
   }
 }
@@ -217,9 +236,7 @@ export interface WriteTimes {
 }
 
 type Pending = {
-  -readonly [Name in 'hardState' | 'resetTo' | 'truncateFrom' | 'compactTo']?: NonNullable<
-    Write[Name]
-  >;
+  -readonly [Name in Exclude<keyof Write, 'sequence' | 'entries'>]?: NonNullable<Write[Name]>;
 };
 
 /** Raft's persistent state (Raft paper, figure 2), stored as one atomic record (raft-wire §8.2). */
@@ -266,6 +283,8 @@ export interface Write {
   readonly entries: readonly Entry[];
   /** Delete the entries up to and including this index, which a durable snapshot covers. */
   readonly compactTo?: number;
+  /** Start a new log file, and leave no compacted entry in LevelDB. `resetTo` implies this. */
+  readonly renewsFiles?: boolean;
   /** The node's current commit index. A commit index change alone does not trigger a write. */
   readonly commitIndex?: number;
 }

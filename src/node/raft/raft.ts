@@ -3,7 +3,13 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendAsLeader } from './append.ts';
 import { advanceClock, tickClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
-import { type LogCapacity, limitLog, logCapacityOf, reclaimLogSpace } from './compaction.ts';
+import {
+  advanceErasure,
+  type LogCapacity,
+  limitLog,
+  logCapacityOf,
+  reclaimLogSpace,
+} from './compaction.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
 import { isTooSlowForReads } from './freshness.ts';
@@ -78,6 +84,7 @@ export class Raft {
   tick(now: number): void {
     const state = this.#state;
     tickClock(state, now);
+    advanceErasure(state);
     if (state.role.type === 'leader') {
       tickLeader(state, state.role);
     } else {
@@ -304,11 +311,26 @@ export class Raft {
   }
 
   /**
-   * Whether a peer is waiting for a newer snapshot, and one taken at `appliedIndex` would suffice. If so, a snapshot is
-   * due even if the log is short.
+   * Whether a peer or an erasure is waiting for a newer snapshot, and one taken at `appliedIndex` would suffice. If so,
+   * a snapshot is due even if the log is short.
    */
   awaitsSnapshot(appliedIndex: number): boolean {
+    const { persistence, snapshot } = this.#state;
+    const { sealedIndex } = persistence;
+    if ((snapshot?.index ?? 0) < sealedIndex && sealedIndex <= appliedIndex) return true;
     return isSnapshotAwaited(this.#state, appliedIndex);
+  }
+
+  /** Reports a purge: the entries applied so far must leave the disk, and so must the snapshots before them. */
+  eraseLog(): void {
+    this.#state.erasure.isDue = true;
+  }
+
+  /** The field with which a snapshot at `index` lets an unfinished erasure resume after a restart. */
+  erasureAt(index: number): Pick<SnapshotMeta, 'eraseThrough'> {
+    const { erasure, persistence } = this.#state;
+    const eraseThrough = erasure.isDue ? index : Math.min(persistence.sealedIndex, index);
+    return eraseThrough > 0 ? { eraseThrough } : {};
   }
 
   get isLeader(): boolean {

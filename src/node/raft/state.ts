@@ -87,6 +87,8 @@ export interface RaftState {
   /** Total duration of the current streak of slow disk writes. */
   slowWritesMs: number;
   catchUp: CatchUp;
+  /** Whether a purge waits for `advanceErasure` to start, and the earliest time for that. */
+  erasure: { isDue: boolean; notBefore: number };
   /**
    * Records when this node last gave up leadership because replication had stalled, and the slowest peer's write
    * latency at that time. Determines how long this node abstains from elections. Cleared when another node becomes

@@ -501,6 +501,7 @@ export class Replica {
     if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
     this.#leaderClock.onApplied(entry, timeMs);
     this.#snapshots.onApplied(entry);
+    if (this.store.purgedIndex === entry.index) this.#raft.eraseLog();
     this.views.applied(entry.data.length);
   }
 

@@ -1,9 +1,11 @@
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { Command } from '../kv/commands/command.ts';
+import { rangeOfKey } from '../kv/key-range.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
+import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings, withLogBytes } from '../raft/settings.ts';
 
 let harness: ReplicaHarness;
@@ -106,4 +108,60 @@ it('pauses the lease clock while a full log blocks renewals', () => {
     harness.settle();
   }
   expect(outcomes.at(-1)).toBe('lease');
+});
+
+describe('a purge', () => {
+  const pass = (ticks: number): void => {
+    for (let count = 0; count < ticks; count += 1) {
+      harness.tick(50);
+      harness.settle();
+    }
+  };
+  const purge = (): void => {
+    harness.replica.propose({ type: 'purge', ...rangeOfKey(byteStringOfText('k')) }, () => {});
+    harness.settle();
+  };
+
+  beforeEach(() => {
+    harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
+    harness.lead();
+    restoreAt(0);
+    pass(2);
+  });
+
+  it('starts a snapshot and deletes the log, once more for all that follow closely', () => {
+    purge();
+    pass(2);
+    expect([harness.snapshots.size, harness.disk.entries]).toEqual([1, []]);
+    for (let count = 0; count < 20; count += 1) {
+      purge();
+      pass(1);
+    }
+    expect(harness.snapshots.size).toBe(1);
+    pass(200);
+    expect([harness.snapshots.size, harness.disk.entries]).toEqual([2, []]);
+  });
+
+  it('is finished after a crash between the snapshot and the deletion', () => {
+    harness.onSaving = () => undefined;
+    purge();
+    pass(2);
+    const compactionAfterRestart = (): number | undefined => {
+      const raft = new Raft({
+        id: 'n2',
+        address: 'host:2',
+        settings: defaultRaftSettings,
+        random: () => 0.5,
+        clusterVersion: clusterVersions.current,
+        durable: harness.disk,
+        now: 0,
+      });
+      for (const now of [50, 100]) raft.tick(now);
+      const write = raft.takeWrite();
+      if (write) harness.disk.apply(write);
+      return write?.compactTo;
+    };
+    expect(compactionAfterRestart()).toBe(harness.replica.store.purgedIndex);
+    expect(compactionAfterRestart()).toBeUndefined();
+  });
 });

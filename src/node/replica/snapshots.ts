@@ -142,6 +142,7 @@ export class Snapshots {
       index: state.appliedIndex,
       term: this.#appliedTerm,
       ...raft.configurationAt(state.appliedIndex),
+      ...raft.erasureAt(state.appliedIndex),
       ...(state.cluster === undefined ? {} : { cluster: state.cluster }),
     };
     const started = this.#ports.now();

@@ -100,7 +100,8 @@ async function receiveSnapshot(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const reader = new SnapshotReader(meta.index, 'verify');
-  const sink = await options.storage.createSnapshot(meta);
+  // A node that restarts from this snapshot never applies the purges that it covers.
+  const sink = await options.storage.createSnapshot({ ...meta, eraseThrough: meta.index });
   try {
     for await (const chunk of chunks) {
       reader.push(chunk);

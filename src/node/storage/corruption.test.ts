@@ -31,7 +31,6 @@ const targets = {
   'high-water': /^high-water$/,
   'node.json': /^node\.json$/,
   'newest snapshot': /^snapshots\/4/,
-  'older snapshot': /^snapshots\/2/,
   'the log': /^log$/,
   'the snapshots': /^snapshots$/,
 } as const;
@@ -108,7 +107,6 @@ function expectedOutcome(target: Target, damage: string): Outcome | undefined {
     case 'LevelDB LOG':
     case 'LevelDB LOCK':
       return 'all data';
-    case 'older snapshot':
     case 'node.json':
     case 'LevelDB .ldb':
     case 'newest snapshot':
@@ -174,7 +172,6 @@ async function stateAfterSnapshot(dir: string): Promise<void> {
   await stateInLogFiles(dir);
   const { storage } = await openNode(dir);
   const writer = new Writer(storage);
-  await writer.saveSnapshot(snapshotMeta(20, 1), Buffer.alloc(70_000, 'twenty'));
   await writer.saveSnapshot(snapshotMeta(40, 1), Buffer.alloc(70_000, 'forty'));
   await writer.write({ compactTo: 30 });
   await storage.close();

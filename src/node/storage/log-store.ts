@@ -105,7 +105,7 @@ export class LogStore {
     this.#compactTo = Math.max(this.#compactTo, change.compactTo ?? 0);
     const isAppend =
       entries.length > 0 &&
-      (hardState ?? resetTo ?? truncateFrom) === undefined &&
+      (hardState ?? resetTo ?? truncateFrom ?? change.renewsFiles) === undefined &&
       this.#compactTo <= this.#log.base.index;
     if (isAppend && this.#hasSegments) await this.#appendFrame(entries, { awaitsHead: false });
     else await this.#applyWithHead(change);
@@ -114,9 +114,7 @@ export class LogStore {
 
   /** Rotates to new files and removes old segments that have no entries after `compactTo`. */
   async renew(compactTo: number): Promise<void> {
-    await this.#segments.seal();
-    await this.#database.compactRange(headKey, headKey);
-    await this.apply({ compactTo, entries: [] });
+    await this.apply({ compactTo, entries: [], renewsFiles: true });
     await this.#highWaterMark.flush();
   }
 
@@ -131,22 +129,27 @@ export class LogStore {
     return this.#format.allows(clusterVersions.segments);
   }
 
-  async #applyWithHead({ resetTo, truncateFrom, entries }: LogChange): Promise<void> {
+  async #applyWithHead(change: LogChange): Promise<void> {
+    const { resetTo, truncateFrom, entries, renewsFiles = resetTo !== undefined } = change;
     const log = this.#log;
     const batch: Operation[] = [];
+    if (renewsFiles) await this.#segments.seal();
     if (resetTo !== undefined) this.#remove(batch, log.reset(resetTo.index, resetTo.term));
     if (truncateFrom !== undefined) this.#remove(batch, log.truncate(truncateFrom));
     this.#lastInDatabase = Math.min(this.#lastInDatabase, log.last.index);
     if (!this.#hasSegments) this.#put(batch, entries);
     else if (entries.length > 0) await this.#appendFrame(entries, { awaitsHead: true });
     const hasRows = log.base.index < this.#lastInDatabase;
-    const entriesMax = hasRows ? limits.compactedPerChangeMax : Number.POSITIVE_INFINITY;
+    const entriesMax =
+      hasRows && !renewsFiles ? limits.compactedPerChangeMax : Number.POSITIVE_INFINITY;
     this.#remove(batch, log.compact(this.#compactTo, entriesMax));
     batch.push({ type: 'put', key: headKey, value: encodeHead(this.#head()) });
     await this.#database.writeEncoded(batch, { sync: true });
+    // LevelDB keeps a deleted row in its files until it compacts them.
+    if (renewsFiles) await this.#database.compactRange(headKey, entryKey(log.base.index));
     // Sync the directory, because LevelDB may have created a file and does not fsync new directory entries.
     await syncPath(this.path);
-    this.#segments.removeThrough(log.base.index);
+    this.#segments.removeUnused(log);
   }
 
   #appendFrame(entries: readonly Entry[], { awaitsHead }: { awaitsHead: boolean }): Promise<void> {

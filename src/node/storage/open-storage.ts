@@ -122,6 +122,9 @@ async function openChecked(context: OpenContext): Promise<OpenedStorage> {
   const { entries, reset } = reconcileLogWithSnapshot(paths, found, snapshot);
   if (reset !== undefined) await log.apply({ ...reset, entries: [] });
   for (const { name } of corrupt) await snapshots.remove(name);
+  // A crash may have interrupted these removals, and the files may have purged values.
+  segments.removeUnused(found.log);
+  await snapshots.removeBefore(log.baseIndex);
   await snapshots.removeTemporaryFiles();
   await removeUnfinishedLogs(paths.dir);
   return {

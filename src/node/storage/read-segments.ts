@@ -45,8 +45,8 @@ export async function readSegments(directory: string, head: Head): Promise<Loade
       frame.records.forEach((record, offset) => {
         const index = frame.firstIndex + offset;
         if (index > head.base.index) records.set(index, record);
-        segment.highestIndex = Math.max(segment.highestIndex, index);
       });
+      segment.lowestIndex = Math.min(segment.lowestIndex, frame.firstIndex);
       segment.lastStart = segment.end;
       segment.end = frame.end;
     }

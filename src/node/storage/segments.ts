@@ -5,6 +5,7 @@ import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { readFully, writeFully } from './directory.ts';
 import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';
+import type { StoredLog } from './stored-log.ts';
 
 const limits = {
   /**
@@ -29,12 +30,12 @@ export interface Segment {
   /** Start and end offsets of the last frame. */
   lastStart: number;
   end: number;
-  /** The highest entry index in the segment, including entries that were later truncated. */
-  highestIndex: number;
+  /** The lowest entry index in the segment. It replaced the entries of earlier segments from that index on. */
+  lowestIndex: number;
 }
 
 export function emptySegment(number: number): Segment {
-  return { number, lastStart: 0, end: 0, highestIndex: 0 };
+  return { number, lastStart: 0, end: 0, lowestIndex: Number.POSITIVE_INFINITY };
 }
 
 export function segmentPath(directory: string, number: number): string {
@@ -100,10 +101,13 @@ export class Segments {
     await file.append(frame, Math.min(limits.zerosBytes, this.#segmentBytes >> 2));
   }
 
-  /** Removes, in the background, full segments that have no entries after `index`. */
-  removeThrough(index: number): void {
-    const needed = this.#full.findIndex(({ highestIndex }) => highestIndex > index);
-    for (const { number } of this.#full.splice(0, needed === -1 ? this.#full.length : needed)) {
+  /** Removes, in the background, the full segments that hold no entry of this log, whose bounds must be durable. */
+  removeUnused({ base, last }: StoredLog): void {
+    const unused =
+      last.index === base.index
+        ? this.#full.length
+        : this.all.findLastIndex(({ lowestIndex }) => lowestIndex <= base.index + 1);
+    for (const { number } of this.#full.splice(0, unused)) {
       const path = segmentPath(this.#directory, number);
       this.#removing = this.#removing
         .then(() => rm(path, { force: true }))
@@ -188,10 +192,7 @@ class SegmentFile {
     this.#length = Math.max(this.#length, start + written);
     segment.lastStart = start;
     segment.end = start + bytes;
-    segment.highestIndex = Math.max(
-      segment.highestIndex,
-      frame.firstIndex + frame.records.length - 1,
-    );
+    segment.lowestIndex = Math.min(segment.lowestIndex, frame.firstIndex);
   }
 
   close(): Promise<void> {

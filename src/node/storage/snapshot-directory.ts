@@ -122,6 +122,13 @@ export class SnapshotDirectory {
     else reading.removed.push(file);
   }
 
+  /** Removes the snapshots from which a log that starts after `baseIndex` cannot continue. */
+  async removeBefore(baseIndex: number): Promise<void> {
+    const unused = this.#names.filter(({ index }) => index < baseIndex);
+    this.#names = this.#names.filter(({ index }) => index >= baseIndex);
+    for (const name of unused) await this.remove(name);
+  }
+
   /** Removes temporary files left by interrupted writes. */
   async removeTemporaryFiles(): Promise<void> {
     for (const file of await readdir(this.path)) {

@@ -116,6 +116,7 @@ function storedMeta(meta: SnapshotMeta): StoredMeta {
     ...(cluster === undefined ? {} : { cluster: { id: cluster.id, version: cluster.version } }),
     ...(removed === undefined ? {} : { former: removed }),
     ...(expelled === undefined ? {} : { expelled }),
+    ...(meta.eraseThrough === undefined ? {} : { eraseThrough: meta.eraseThrough }),
   };
 }
 

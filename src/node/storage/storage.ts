@@ -38,6 +38,7 @@ export class Storage {
   #closed = false;
   #writing: Promise<void> | undefined;
   #renewing: Promise<void> | undefined;
+  #removing: Promise<unknown> | undefined;
   #sequence = 0;
 
   constructor({ format, failure, ...files }: StorageParts) {
@@ -81,6 +82,7 @@ export class Storage {
     this.#writing = this.#renewing?.then(() => this.#apply(write)) ?? this.#apply(write);
     try {
       await this.#writing;
+      this.#removeUnusedSnapshots();
     } catch (error) {
       throw this.#onFailure(error);
     } finally {
@@ -143,6 +145,7 @@ export class Storage {
     this.#closed = true;
     this.#watch?.close();
     await this.whenWritten();
+    await this.#removing;
     await this.#files.log.close();
   }
 
@@ -151,6 +154,15 @@ export class Storage {
     return this.#format.allows(version)
       ? this.#files.log.apply(write)
       : this.#format.raise(version).then(() => this.#files.log.apply(write));
+  }
+
+  /** Runs in the background, because freeing a large file takes longer than a write may. */
+  #removeUnusedSnapshots(): void {
+    const { log, snapshots } = this.#files;
+    if ((snapshots.names.at(-1)?.index ?? log.baseIndex) >= log.baseIndex) return;
+    this.#removing = Promise.all([this.#removing, snapshots.removeBefore(log.baseIndex)]).catch(
+      (error: unknown) => this.#failure.raise(diskError(snapshots.path, error)),
+    );
   }
 
   #onFailure(error: unknown): StorageFailure {

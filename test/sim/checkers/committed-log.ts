@@ -56,6 +56,11 @@ export class CommittedLog {
     return this.#entries.length;
   }
 
+  /** The index of the last purge, or 0. */
+  get purgedIndex(): number {
+    return this.#store.purgedIndex;
+  }
+
   get latestConfiguration(): Configuration | undefined {
     return this.#configurations.at(-1)?.configuration;
   }

@@ -33,7 +33,7 @@ export function unrecordedCommand(rng: Rng, value: string): Command {
 /** Generates a command that sets or removes a retention rule, or purges retained versions. */
 export function retentionCommand(rng: Rng): Command {
   const prefix = keyOf(rng.pick(['k', 'k1', 't', `${unrecordedPrefix}1`, `${unrecordedPrefix}n`]));
-  if (rng.chance(0.1)) return { type: 'purge', ...rng.pick([rangeOfKey, rangeOfPrefix])(prefix) };
+  if (rng.chance(0.3)) return { type: 'purge', ...rng.pick([rangeOfKey, rangeOfPrefix])(prefix) };
   // Versions age out soon after the last write, so the cluster is idle when the run ends.
   return {
     type: 'setRetention',

@@ -1,3 +1,4 @@
+import { decodeFrames } from '../../../src/node/storage/frames.ts';
 import { nodeFileIn } from '../../../src/node/storage/node-file.ts';
 import { segmentNumberOf } from '../../../src/node/storage/segments.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
@@ -31,6 +32,26 @@ export function segmentNumbersOf(root: Directory): readonly number[] {
   const log = root.find(logDir);
   const names = log instanceof Directory ? [...log.entries.keys()] : [];
   return names.flatMap((name) => segmentNumberOf(name) ?? []);
+}
+
+/** Describes a segment with an entry up to `index`, or a snapshot from before `index`, on an intact disk. */
+export function findFileBefore(
+  machines: readonly { id: string; root: Directory; condition: string }[],
+  index: number,
+): string | undefined {
+  const isBefore = (name: string, { bytes }: File): boolean => {
+    const number = segmentNumberOf(name);
+    if (number === undefined) return name.endsWith('.snap') && Number.parseInt(name, 10) < index;
+    return decodeFrames({ number, bytes }).some(({ firstIndex }) => firstIndex <= index);
+  };
+  for (const { id, root, condition } of machines) {
+    for (const directory of [root.find(logDir), root.find(snapshotsDir)]) {
+      if (condition === 'corrupted' || !(directory instanceof Directory)) continue;
+      for (const [name, file] of directory.entries)
+        if (file instanceof File && isBefore(name, file)) return `${id} still has ${name}`;
+    }
+  }
+  return undefined;
 }
 
 /** Corrupts a file of the given kind, if one exists. */

@@ -125,7 +125,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     verifier.push(payload);
     verifier.checkEnd();
     this.#process.call(
-      () => saveSnapshot(this.#storage, meta, [payload]),
+      () => saveSnapshot(this.#storage, { ...meta, eraseThrough: meta.index }, [payload]),
       (error) => {
         if (!this.#process.machine.reached('snapshotReceived')) done(error, undefined);
       },

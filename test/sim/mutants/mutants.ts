@@ -250,7 +250,10 @@ export const mutants: readonly Mutant[] = [
     'await writeFully(handle, await readFully(handle, lastStart, end - lastStart), lastStart);': '',
   }),
   one('segment removal is off by one entry', `${storage}/segments.ts`, {
-    'highestIndex > index)': 'highestIndex > index + 1)',
+    'lowestIndex <= base.index + 1)': 'lowestIndex <= base.index + 2)',
+  }),
+  one('a purge leaves the active segment', `${storage}/log-store.ts`, {
+    'if (renewsFiles) await this.#segments.seal();': '',
   }),
   one('a torn frame is treated as corruption', `${storage}/read-segments.ts`, {
     'isTorn && (!isNewest || hasFrameAfter(segment, end))': 'isTorn',
