@@ -31,7 +31,7 @@ export const command = defineCommand({
   sentence: 'Replace all keys with the keys and leases from a running etcd cluster.',
   examples: [
     'mokv from-etcd 127.0.0.1:2379',
-    'mokv from-etcd etcd1:2379 --etcd-cacert ca.crt --etcd-user root:secret',
+    'mokv from-etcd etcd1:2379 --etcd-cacert ca.crt --etcd-user root',
     'mokv from-etcd etcd1:2379,etcd2:2379 --dry-run --allow-writes',
   ],
   notes: `Stop all writers to etcd first. This command only reads from etcd, and prompts
@@ -140,7 +140,7 @@ function parseEtcdUser(user: string, password: string | undefined): EtcdAccess['
   const colon = user.indexOf(':');
   if (colon !== -1) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
   throw new MokvError('USAGE', `missing password for ${quoted(user)}`, {
-    hint: 'set ETCDCTL_PASSWORD, or pass --etcd-user NAME:PASSWORD',
+    hint: 'set ETCDCTL_PASSWORD',
   });
 }
 

@@ -31,7 +31,9 @@ it('creates, lists and revokes an invitation', async () => {
 
 it('prints the command on stdout, and the trade-off on stderr', async () => {
   const { stdout, stderr } = await run(`invite --address ${address}`);
-  expect(stdout).toMatch(/^mokv serve --node-name n2 --cert-dir .* --join mokv-join-1\.\S+\n$/);
+  expect(stdout).toMatch(
+    /^MOKV_JOIN=mokv-join-1\.\S+ mokv serve --node-name n2 .* --metrics-port 0\n$/,
+  );
   expect(stderr).toMatch(/receives the CA key.*Keep a safe copy of ca.pem, ca-key.pem/s);
 });
 
@@ -50,6 +52,6 @@ it('completes the flags of the default subcommand', async () => {
 it.each(['join', 'serve --join'])('does not echo a split token after "%s"', async (command) => {
   const piece = 'secret'.repeat(10);
   const { stderr } = await run(`${command} mokv-join-1.${piece} ${piece}`);
-  expect(stderr).toContain("'mokv serve --join TOKEN' from your shell, with the token in quotes");
+  expect(stderr).toContain("'mokv serve --join -' from your shell, and paste the token");
   expect(stderr).not.toContain(piece);
 });

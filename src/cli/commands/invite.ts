@@ -116,7 +116,10 @@ async function createInvitation(run: Run<typeof createFlags>): Promise<void> {
   await warnOfUncopiedSettings(run, status);
 }
 
-/** Assumes that the new node is installed in the same way as the leader. */
+/**
+ * Assumes that the new node is installed in the same way as the leader. The token is never an argument of a process,
+ * which every local user can read: echo is a shell builtin.
+ */
 function joinInstruction(response: mokv.v1.InvitationResponse): {
   readonly where: string;
   readonly line: string;
@@ -128,17 +131,17 @@ function joinInstruction(response: mokv.v1.InvitationResponse): {
     if (invitation?.replaces)
       return {
         where: `with the directory and port flags of ${invitation.replaces}`,
-        line: `mokv serve --join ${token}`,
+        line: `MOKV_JOIN=${token} mokv serve`,
       };
     return {
       where: 'in another terminal',
-      line: `mokv serve ${trialFlags(first.port, members)} --join ${token}`,
+      line: `MOKV_JOIN=${token} mokv serve ${trialFlags(first.port, members)}`,
     };
   }
   const line =
     certDir === systemCertDir
-      ? `sudo mokv init --join ${token} && sudo systemctl enable --now mokv`
-      : `mokv serve --join ${token}`;
+      ? `echo ${token} | sudo mokv init --join - && sudo systemctl enable --now mokv`
+      : `MOKV_JOIN=${token} mokv serve`;
   return { where: 'on the new machine', line };
 }
 

@@ -245,7 +245,7 @@ export class EtcdClient implements Disposable {
 }
 
 const userHint =
-  'authenticate as a user with the root role, using --etcd-user NAME:PASSWORD or a client certificate';
+  'authenticate as a user with the root role, using --etcd-user and ETCDCTL_PASSWORD, or a client certificate';
 const hints: Partial<Record<ErrorCode, string>> = {
   UNAUTHENTICATED: userHint,
   PERMISSION_DENIED: userHint,

@@ -167,7 +167,7 @@ function missingAuthorityError(directory: string): MokvError {
     'CONFIG',
     `this node is set up to join other nodes, but ${directory} does not contain their CA`,
     {
-      hint: "run 'mokv invite' on a member and pass its --join flag; for a first node, remove founders, start-join-addrs and non-voter",
+      hint: "run 'mokv invite' on a member and pass its token to --join; for a first node, remove founders, start-join-addrs and non-voter",
     },
   );
 }

@@ -61,7 +61,7 @@ describe.runIf(canFollow)(what, { timeout: 240_000 }, () => {
         await copyFile(join(on('n2').home, 'sam.mokv'), join(machine.home, 'sam.mokv'));
       const mismatches = await runSamples([sample], async (script) => {
         const result = await machine.bash(script);
-        token = result.stdout.match(/--join (\S+)/)?.[1] ?? token;
+        token = result.stdout.match(/MOKV_JOIN=(\S+)/)?.[1] ?? token;
         return result;
       });
       expect(mismatches).toEqual([]);

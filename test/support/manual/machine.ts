@@ -43,7 +43,7 @@ export class GuideMachine {
   /** Stops the running node with Ctrl-C, starts this one, and waits until it is ready. */
   async serve(command: string): Promise<void> {
     await this.stop('SIGINT');
-    const node = this.#spawn(`exec ${command.trim()} 2>&1`);
+    const node = this.#spawn(`exec env ${command.trim()} 2>&1`);
     this.#node = node;
     node.stdout.on('data', (chunk) => {
       this.log += chunk;

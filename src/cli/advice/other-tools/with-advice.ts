@@ -41,7 +41,7 @@ function withInvitationAdvice({ message, hint, metadata }: MokvError): MokvError
   const isMisplaced = metadata.reason === 'misplaced-word';
   return new MokvError('USAGE', message.replace(/[\w.-]{32,}/g, '…'), {
     hint: isMisplaced
-      ? "to join, run 'mokv serve --join TOKEN' from your shell, with the token in quotes if it contains spaces or line breaks"
+      ? "to join, run 'mokv serve --join -' from your shell, and paste the token"
       : hint,
   });
 }

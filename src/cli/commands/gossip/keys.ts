@@ -24,7 +24,7 @@ export const keysCommand: GroupDeclaration = {
     'NEW=$(openssl rand -base64 32)',
     'echo $NEW | mokv gossip keys install -',
     'echo $NEW | mokv gossip keys use -',
-    'mokv gossip keys remove OLD',
+    'echo $OLD | mokv gossip keys remove -',
   ],
   subcommands: {
     list: defineCommand({
@@ -49,7 +49,7 @@ type Operation = 'install' | 'use' | 'remove';
 function changeCommand(operation: Operation, sentence: string): Declaration {
   return defineCommand({
     sentence,
-    examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} KEY`],
+    examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} - < KEY_FILE`],
     exitCodes: [0, 2, 4, 5, 6, 7, 8],
     arguments: [argument('<key>', 'Base64-encoded key of 16, 24 or 32 bytes, or - for stdin')],
     timeout: '20s',
@@ -109,7 +109,7 @@ function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array)
       await printWarning(
         run,
         `only the members that responded have this change: ${commitFailure}`,
-        "with a quorum, run 'mokv gossip keys use KEY' on a member that has the correct keys, with its primary key",
+        "with a quorum, run 'mokv gossip keys use -' on a member that has the correct keys, with its primary key on stdin",
       );
     // The operation has already completed, so a failed membership lookup must not fail the command.
     const membership = await orFailure(readMembers(client, call));

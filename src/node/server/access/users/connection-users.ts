@@ -22,7 +22,7 @@ const invitationOnly = new MokvError(
   'UNAUTHENTICATED',
   'an invitation can only be used to join a node',
   {
-    hint: "run 'mokv serve --join TOKEN' on the new machine",
+    hint: "run 'MOKV_JOIN=TOKEN mokv serve' on the new machine",
   },
 );
 
