@@ -37,7 +37,7 @@ describe('three nodes under steady writes', () => {
     home = await mkdtemp(join(tmpdir(), 'mokv-certificates-'));
     await mustRun('cert', 'node', ...names);
     await mustRun('cert', 'client', 'alice');
-    await mustRun('cert', 'revoke', file('alice-client.pem'));
+    await mustRun('cert', 'revoke', '--offline', file('alice-client.pem'));
     for (const name of names) nodes.push(await createNode(name));
     for (const node of nodes) node.spawn();
     await untilReady(nodes);

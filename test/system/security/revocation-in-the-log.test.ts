@@ -114,13 +114,16 @@ it('keeps the certificates of a user who is added again only on request, and war
 });
 
 it.each([
-  ['0123', 'has no record'],
-  ['~/.mokv/n3-peer.pem', 'only a CRL'],
-  ['~/.mokv/server.pem', 'only a CRL'],
-])('says that %s is only in the CRL', async (word, reason) => {
-  const { exit, stdout, stderr } = await run(`cert revoke ${word} -j -q`);
-  expect([exit, JSON.parse(stdout).enforced]).toEqual([0, false]);
-  expect(stderr).toContain(reason);
+  ['0123', 3, 'has no record'],
+  ['~/.mokv/n3-peer.pem', 2, 'only a CRL'],
+  ['~/.mokv/server.pem', 2, 'only a CRL'],
+])('needs --offline for %s, which only the CRL can list', async (word, exit, reason) => {
+  expect(await run(`cert revoke ${word}`)).toMatchObject({
+    exit,
+    stdout: '',
+    stderr: expect.stringMatching(`${reason}[^]*--offline`),
+  });
+  expect(JSON.parse(await must(`cert revoke ${word} --offline -j`)).enforced).toBe(false);
 });
 
 it('rejects a certificate of root on every node, even after a crash without a quorum', async () => {

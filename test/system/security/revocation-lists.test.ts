@@ -48,7 +48,10 @@ describe('three nodes with a CRL', () => {
   /** Revokes like an operator would: updates the CRL next to the CA key, then copies it to the nodes. */
   async function revoke(...names: readonly string[]): Promise<void> {
     const offline = { env: { HOME: join(home, 'without-credentials') } };
-    const result = await mokv(['cert', 'revoke', '--dir', file(''), ...names.map(file)], offline);
+    const result = await mokv(
+      ['cert', 'revoke', '--offline', '--dir', file(''), ...names.map(file)],
+      offline,
+    );
     expect(result).toMatchObject({ code: 0 });
     await copyFile(file('crl.pem'), file('nodes-crl.pem'));
   }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../../test/support/cli/command-run.ts';
+import { freePorts } from '../../../../test/support/free-port.ts';
 import { readRevocationFile } from '../../../pki/revocation-list.ts';
 
 let home: string;
@@ -117,7 +118,7 @@ describe('mokv cert ca, server, peer and client', () => {
   it('replaces a certificate only on request', async () => {
     const before = await readFile(inHome('server.pem'), 'utf8');
     expect(await cert(['server', '--host', 'a'])).toEqual({
-      exit: 4,
+      exit: 6,
       stdout: '',
       stderr: `mokv: ${inHome('server-key.pem')} already exists\nhint: pass --force to replace it\n`,
     });
@@ -147,7 +148,7 @@ describe('mokv cert ca, server, peer and client', () => {
 
   it('does not suggest replacing the CA', async () => {
     expect(await cert(['ca'])).toMatchObject({
-      exit: 4,
+      exit: 6,
       stderr: expect.stringContaining('hint: use a different --dir: '),
     });
   });
@@ -252,16 +253,34 @@ describe('mokv cert revoke', () => {
     await cert(['client', 'alice']);
   });
 
+  it('changes nothing if the cluster is down, and names --offline', async () => {
+    const [dead] = await freePorts(1);
+    const words = ['revoke', inHome('alice-client.pem'), '-e', `127.0.0.1:${dead}`];
+    expect(await cert(words)).toMatchObject({
+      exit: 6,
+      stdout: '',
+      stderr: expect.stringMatching(/connection refused\nhint: .*--offline\n$/),
+    });
+    await expect(stat(inHome('crl.pem'))).rejects.toThrow('ENOENT');
+  });
+
   it('adds certificates to the CRL by file and by serial number', async () => {
     const { serial } = await inspected('alice-client.pem');
-    expect(await cert(['revoke', inHome('alice-client.pem')])).toMatchObject({
+    expect(await cert(['revoke', '--offline', inHome('alice-client.pem')])).toMatchObject({
       exit: 0,
       stdout: expect.stringContaining(
         `added ${serial} to the CRL\nmade ${inHome('crl.pem')}: list 1 with`,
       ),
-      stderr: expect.stringContaining('not revoked in the cluster'),
     });
-    const again = await cert(['revoke', '0A:bc', inHome('alice-client.pem'), '--days', '7', '-j']);
+    const again = await cert([
+      'revoke',
+      '--offline',
+      '0A:bc',
+      inHome('alice-client.pem'),
+      '--days',
+      '7',
+      '-j',
+    ]);
     const record = JSON.parse(again.stdout);
     expect(record).toMatchObject({ number: 2, revoked: ['0ABC'], serials: [serial, '0ABC'] });
     const days = (Date.parse(record.next_update) - Date.now()) / 86_400_000;
@@ -274,7 +293,7 @@ describe('mokv cert revoke', () => {
   it('keeps every revocation of concurrent commands, also in node directories', async () => {
     await mkdir(inHome('nodes/n1'), { recursive: true });
     const serials = ['0A', '0B', '0C', '0D'];
-    await Promise.all(serials.map((serial) => cert(['revoke', serial])));
+    await Promise.all(serials.map((serial) => cert(['revoke', '--offline', serial])));
     const ca = new X509Certificate(await readFile(inHome('ca.pem')));
     for (const name of ['crl.pem', 'nodes/n1/crl.pem']) {
       const [list] = await readRevocationFile(inHome(name), [ca]);
@@ -285,7 +304,9 @@ describe('mokv cert revoke', () => {
   it('creates an empty CRL that can be extended later and does not affect inspect', async () => {
     expect(await cert(['revoke', '-j'])).toMatchObject({ exit: 0 });
     expect(await cert(['inspect', ...directoryOption()])).toMatchObject({ exit: 0 });
-    expect(JSON.parse((await cert(['revoke', '01', '-j'])).stdout)).toMatchObject({ number: 2 });
+    expect(JSON.parse((await cert(['revoke', '--offline', '01', '-j'])).stdout)).toMatchObject({
+      number: 2,
+    });
   });
 
   it('rejects the CA itself and certificates from another CA, without changes', async () => {
@@ -295,9 +316,10 @@ describe('mokv cert revoke', () => {
       [inHome('ca.pem'), 'is the CA itself'],
       [serial, 'is the CA itself'],
       [join(home, 'other', 'ca.pem'), 'was not issued by the CA'],
+      ['--user=alice', 'a CRL cannot revoke'],
       ['alice', 'is neither a file nor a serial number'],
     ]) {
-      expect(await cert(['revoke', '01', `${word}`])).toMatchObject({
+      expect(await cert(['revoke', '--offline', '01', `${word}`])).toMatchObject({
         exit: 2,
         stderr: expect.stringContaining(`${reason}`),
       });

@@ -1,7 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { anyServerName } from '../../../shared/cluster/names.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { orFailure, unreachableCodes, wrapError } from '../../../shared/failures.ts';
+import { hintOf, MokvError } from '../../../shared/errors.ts';
+import { orFailure, wrapError } from '../../../shared/failures.ts';
+import { advice } from '../../../shared/text/hint.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, repeatable } from '../../framework/arguments/flags.ts';
@@ -16,6 +17,7 @@ import { readTargets, type Target } from './revoke-targets.ts';
 const flags = [
   flag('--user <user>', 'revoke every certificate issued to this user so far', repeatable),
   flag('--force', 'also revoke your own certificate, or one unknown to the cluster'),
+  flag('--offline', 'only add the certificates to crl.pem, and leave the cluster unchanged'),
   dirFlag,
   flag('--days <n>', 'days until the next CRL update is due', parseDays).default(365),
 ];
@@ -30,7 +32,7 @@ export const revokeCommand = defineCommand({
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7],
   notes:
-    'With the CA key, files and serial numbers are also added to crl.pem (see\ntls-crl-file). That succeeds without a cluster, so scripts should check\n"enforced" in the JSON output. Only a CRL can revoke node certificates.',
+    'With the CA key, files and serial numbers are also added to crl.pem (see\ntls-crl-file). Only a CRL can revoke node certificates, so they need --offline.',
   arguments: [argument('[files...]', 'access files, PEM files or serial numbers')],
   flags,
   schema,
@@ -57,7 +59,7 @@ function schema(parts: SchemaParts) {
 /** What the cluster did. */
 interface Outcome {
   readonly revocations: readonly RevocationRecord[];
-  /** Why certificates were left to the CRL. */
+  /** Why the cluster skipped `.old` files. */
   readonly refusals: readonly Pick<MokvError, 'message' | 'hint'>[];
   readonly warnings: readonly string[];
 }
@@ -65,16 +67,9 @@ interface Outcome {
 const nothingRevoked: Outcome = { revocations: [], refusals: [], warnings: [] };
 
 async function revoke(run: Run<typeof flags>, words: readonly string[]): Promise<void> {
-  const { user: users = [], dir, days } = run.options;
+  const { user: users = [], dir, days, offline = false } = run.options;
   const isRenewal = words.length + users.length === 0;
-  const openCrl = async (): Promise<LocalCrl> => LocalCrl.open(resolveCertDir(run));
-  const crl = await orFailure(openCrl());
-  if (crl instanceof MokvError && dir !== undefined) throw crl;
-  if (crl instanceof MokvError && isRenewal) {
-    throw wrapError(crl, {
-      hint: 'pass a file, a serial number or --user NAME; to renew the CRL, specify the CA directory with --dir',
-    });
-  }
+  const crl = await openCrl(run, isRenewal);
   const directory = (dir ?? run.environment.home) && resolveCertDir(run);
   const { targets: named, tokenIds } = await readTargets(run, words, directory);
   const isOurs = (one: Target | undefined): boolean =>
@@ -84,7 +79,12 @@ async function revoke(run: Run<typeof flags>, words: readonly string[]): Promise
     (one, at) => !one.isImplied || isOurs(one) || !isOurs(named[at - 1]),
   );
   const crlErrors = targets.map((one) => (crl instanceof MokvError ? crl : crl.check(one)));
-  const outcome = await revokeInCluster(run, targets, crlErrors);
+  const offlineError =
+    users.length + tokenIds.length > 0
+      ? new MokvError('USAGE', 'a CRL cannot revoke a token or --user', { hint: 'omit --offline' })
+      : crlErrors.find((error, at) => error && !targets[at]?.isImplied);
+  if (offline && offlineError) throw offlineError;
+  const outcome = offline ? nothingRevoked : await revokeInCluster(run, targets, !offlineError);
 
   // From here on, report what has been revoked even if a later step fails.
   const tokens: string[] = [];
@@ -101,26 +101,33 @@ async function revoke(run: Run<typeof flags>, words: readonly string[]): Promise
     }
   } finally {
     const enforced =
-      !isRenewal && outcome.refusals.length === 0 && tokens.length === tokenIds.length;
+      !isRenewal && !offline && outcome.refusals.length === 0 && tokens.length === tokenIds.length;
     await report(run, { ...outcome, enforced, tokens, list, targets });
   }
 }
 
-/**
- * Revokes the targets and the users in one atomic call. A failure is fatal only if the CRL cannot take over.
- * `crlErrors` says for each target why it cannot.
- */
+/** Resolves with the error if there is no CA key and the command can do without one. */
+async function openCrl(run: Run<typeof flags>, isRenewal: boolean): Promise<LocalCrl | MokvError> {
+  const open = async (): Promise<LocalCrl> => LocalCrl.open(resolveCertDir(run));
+  const crl = await orFailure(open());
+  if (crl instanceof MokvError && run.options.dir !== undefined) throw crl;
+  if (crl instanceof MokvError && isRenewal) {
+    throw wrapError(crl, {
+      hint: 'pass a file, a serial number or --user NAME; to renew the CRL, specify the CA directory with --dir',
+    });
+  }
+  return crl;
+}
+
+/** Revokes the targets and the users in one atomic call. */
 async function revokeInCluster(
   run: Run<typeof flags>,
   targets: readonly Target[],
-  crlErrors: readonly (MokvError | undefined)[],
+  fitsCrl: boolean,
 ): Promise<Outcome> {
   const { user: users = [], force = false } = run.options;
   const requests: mokv.v1.IRevocationTarget[] = [
-    ...targets.map(({ request, isImplied }, at) => ({
-      ...request,
-      maySkip: isImplied ?? !crlErrors[at],
-    })),
+    ...targets.map(({ request, isImplied = false }) => ({ ...request, maySkip: isImplied })),
     ...users.map((user) => ({ user })),
   ];
   if (requests.length === 0) return nothingRevoked;
@@ -130,10 +137,10 @@ async function revokeInCluster(
     ),
   );
   if (response instanceof MokvError) {
-    if (response.code === 'CANCELLED') throw response;
-    const required = requests.findIndex(({ maySkip }) => !maySkip);
-    if (required >= 0) throw withCrlError(response, crlErrors[required]);
-    return { ...nothingRevoked, refusals: [response] };
+    if (!fitsCrl || response.code === 'CANCELLED') throw response;
+    const offline = 'to write only the CRL, for nodes that set tls-crl-file, pass --offline';
+    const hint = hintOf(response);
+    throw wrapError(response, { hint: hint ? advice`${hint}; ${offline}` : offline });
   }
   const records = response.results
     .flatMap(({ revocations }) => revocations ?? [])
@@ -145,16 +152,6 @@ async function revokeInCluster(
     ),
     warnings: response.warnings,
   };
-}
-
-/** Without a usable cluster, the user may have meant either kind of revocation, so report why both failed. */
-function withCrlError(error: MokvError, crlError: MokvError | undefined): MokvError {
-  const isOffline = [...unreachableCodes, 'CONFIG', 'UNIMPLEMENTED'].includes(error.code);
-  if (crlError === undefined || !isOffline) return error;
-  return wrapError(crlError, {
-    message: `cannot revoke in the cluster (${error.message}) or in a CRL (${crlError.message})`,
-    hint: "connect to an up-to-date cluster with --context or --endpoints, or specify the issuing CA's directory with --dir",
-  });
 }
 
 interface Report extends Outcome {
