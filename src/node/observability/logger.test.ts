@@ -1,7 +1,7 @@
 import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { it, type TestContext } from 'vitest';
+import { expect, it, type TestContext } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { DiskReserve } from '../storage/disk-reserve.ts';
 import { LineFile } from './line-file.ts';
@@ -43,3 +43,19 @@ it('writes the exit reason even when disk space is low', async (context) => {
   await logger.close('mokv: no space\n');
   context.expect(await messages()).toEqual(['the log is held back', 'mokv: no space', '']);
 });
+
+it.for(['json', 'text'] as const)(
+  'escapes control characters as %s',
+  async (logFormat, context) => {
+    const directory = await mkdtemp(join(tmpdir(), 'mokv-log-'));
+    context.onTestFinished(() => rm(directory, { recursive: true }));
+    const path = join(directory, 'log');
+    await using file = await open(path, 'a');
+    const destination = { file: new LineFile(file.fd, new DiskReserve()), isTerminal: false };
+    const logger = createLogger({ logLevel: 'info', logFormat, nodeName: 'n1' }, destination);
+    logger.log.info({ key: 'a\x1b\x9b\u202e' }, 'call');
+    await logger.close();
+    for (const text of [await readFile(path, 'utf8'), ...logger.lines(1)])
+      expect(text).toContain(String.raw`"a\u001b\u009b\u202e"`);
+  },
+);

@@ -1,6 +1,7 @@
 import pino, { type DestinationStream } from 'pino';
 import { prettyFactory } from 'pino-pretty';
 import { within } from '../../shared/async/within.ts';
+import { escapeJson } from '../../shared/text/quoted.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { onLogThread } from '../runtime/spare-threads.ts';
@@ -64,7 +65,8 @@ export function createLogger(
       : openWriter(config, destination, onLost);
   const lines: string[] = [];
   const recordingStream: DestinationStream = {
-    write: (line) => {
+    write: (json) => {
+      const line = escapeJson(json);
       lines.push(line);
       if (lines.length > limits.linesMax * 2) lines.splice(0, lines.length - limits.linesMax);
       write(line);
@@ -102,9 +104,9 @@ function openWriter(
   const isText = logFormat === 'text' || (logFormat === 'auto' && isTerminal);
   // Omit `config`, which would fill the screen. `mokv serve --check-config` shows it.
   const ignore = 'pid,hostname,node,config';
-  const format: (line: string) => string = isText
-    ? prettyFactory({ colorize: isTerminal, singleLine: true, ignore })
-    : (line) => line;
+  const pretty = isText && prettyFactory({ colorize: isTerminal, singleLine: true, ignore });
+  // The text format decodes the escapes.
+  const format = (line: string): string => (pretty ? escapeJson(pretty(line)) : line);
   const warning = (fields: object, msg: string): string => {
     const line = { level: 'warn', time: new Date().toISOString(), node: nodeName, ...fields, msg };
     return format(`${JSON.stringify(line)}\n`);

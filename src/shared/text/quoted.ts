@@ -11,8 +11,13 @@ export function quoted(text: string): string {
 /**
  * Terminal-safe JSON: also escapes the control characters above U+001F and the bidi controls that JSON.stringify keeps.
  */
-export function jsonText(value: unknown): string {
-  return JSON.stringify(value).replace(
+export function jsonText(value: unknown, indent?: number): string {
+  return escapeJson(JSON.stringify(value, undefined, indent));
+}
+
+/** Like `jsonText`, for text that is already JSON. */
+export function escapeJson(json: string): string {
+  return json.replace(
     /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

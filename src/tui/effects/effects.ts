@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { toFileError } from '../../shared/files/file-error.ts';
+import { jsonText } from '../../shared/text/quoted.ts';
 import { stopProcess } from '../../terminal/input/stop-process.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
@@ -118,7 +119,7 @@ async function saveFrame({ store, saveDirectory }: ScreenOptions): Promise<strin
   const moment = new Date();
   const path = await saveFile(saveDirectory, 'txt', `${screenText(state)}\n`, moment);
   const facts = { view: state.ui.view, cluster: shownCluster(state) };
-  await saveFile(saveDirectory, 'json', `${JSON.stringify(facts, undefined, 2)}\n`, moment);
+  await saveFile(saveDirectory, 'json', `${jsonText(facts, 2)}\n`, moment);
   return path;
 }
 

@@ -2,6 +2,7 @@ import { fetchClusterView } from '../../../client/administration/fetch-cluster-v
 import { assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { unreachableCodes } from '../../../shared/failures.ts';
+import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { flag, parseTtl, parseWholeNumber } from '../../framework/arguments/flags.ts';
@@ -88,7 +89,7 @@ async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const state = worstOf(checks);
   if (format === 'json') {
     const findings = assessment.findings.map(findingRecord);
-    await write(run.stdout, `${JSON.stringify({ state, checks, findings })}\n`);
+    await write(run.stdout, `${jsonText({ state, checks, findings })}\n`);
   } else if (!run.options.quiet || format !== 'text') {
     await write(run.stdout, renderChecks(checks, format));
   }

@@ -4,6 +4,7 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { memoryWarnings } from '../../../node/config/warnings.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
 import { checkEmptyInputs, checkStart } from '../../../node/start/prepare-start.ts';
+import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
 import { isJson, write, writeLines } from '../../framework/output/output.ts';
@@ -32,7 +33,7 @@ export async function printConfig(
   loaded: LoadedConfig,
 ): Promise<void> {
   const { output, quiet } = options;
-  if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
+  if (isJson(output)) await write(stdout, `${jsonText(effectiveConfig(loaded))}\n`);
   else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
 }
 

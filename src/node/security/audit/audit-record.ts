@@ -2,6 +2,7 @@ import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSmallText } from '../../../shared/files/small-file.ts';
 import { tryParseJson } from '../../../shared/formats/json.ts';
+import { jsonText } from '../../../shared/text/quoted.ts';
 import type { AuditedAction } from '../../server/audit.ts';
 
 /** Who performed an action: a client, the node itself, or an OS user running an offline command. */
@@ -34,13 +35,13 @@ const actorTexts = new WeakMap<Actor, string>();
  */
 export function formatAuditLine(record: AuditRecord): string {
   const { time, node, cluster, kind, actor, method, operation, object, outcome, revision } = record;
-  const actorText = actorTexts.getOrInsertComputed(actor, () => JSON.stringify(actor));
+  const actorText = actorTexts.getOrInsertComputed(actor, () => jsonText(actor));
   const clusterField = cluster === undefined ? '' : `"cluster":"${cluster}",`;
   const operationField = operation === undefined ? '' : `"operation":"${operation}",`;
   const revisionField = revision === undefined ? '' : `,"revision":${revision}`;
   return (
     `{"time":"${time}","node":"${node}",${clusterField}"kind":"${kind}","actor":${actorText},` +
-    `"method":"${method}",${operationField}"object":${JSON.stringify(object)},"outcome":"${outcome}"${revisionField}}\n`
+    `"method":"${method}",${operationField}"object":${jsonText(object)},"outcome":"${outcome}"${revisionField}}\n`
   );
 }
 

@@ -6,6 +6,7 @@ import type { WireEvent } from '../../../shared/events/cluster-event.ts';
 import { decodeEvent, encodeEvent } from '../../../shared/events/event-codec.ts';
 import { tryParseJson } from '../../../shared/formats/json.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { escapeJson } from '../../../shared/text/quoted.ts';
 import { rangeOfPrefix } from '../../kv/key-range.ts';
 import type { Policy } from '../access/policy.ts';
 
@@ -53,5 +54,5 @@ export function hideKeysInLog(lines: readonly string[], policyFile: string | und
   };
   return lines
     .filter((line) => !line.startsWith('{"level":"debug"'))
-    .map((line) => JSON.stringify(tryParseJson(line), hide) ?? line);
+    .map((line) => escapeJson(JSON.stringify(tryParseJson(line), hide) ?? line));
 }
