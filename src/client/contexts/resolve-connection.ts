@@ -5,7 +5,6 @@ import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
 import { ownValue } from '../../shared/own-value.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
-import { optionNames } from '../option-names.ts';
 import type { Access } from './access-file.ts';
 import {
   type ConnectionEnvironment,
@@ -132,7 +131,7 @@ function rejectDowngrade(
   const setting = findTlsSetting(context.given);
   if (setting === undefined || options.hasIdentity) return;
   throw new MokvError('USAGE', `${security.source} would disable TLS for ${setting.source}`, {
-    hint: `unset ${variableNames.insecure}; to connect without TLS, use ${optionNames.plainText}`,
+    hint: `unset ${variableNames.insecure}; to connect without TLS, pass --insecure (in the library, tls: false)`,
   });
 }
 
