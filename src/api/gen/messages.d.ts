@@ -16745,6 +16745,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenNeedsSwitch */
             tokenNeedsSwitch?: (boolean|null);
+
+            /** ForwardedCall certificateUser */
+            certificateUser?: (string|null);
         }
 
         /** Represents a ForwardedCall. */
@@ -16800,6 +16803,9 @@ export namespace mokv {
 
             /** ForwardedCall tokenNeedsSwitch. */
             tokenNeedsSwitch: boolean;
+
+            /** ForwardedCall certificateUser. */
+            certificateUser: string;
 
             /**
              * Creates a new ForwardedCall instance using the specified properties.

@@ -46947,6 +46947,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [certificateValidTo] ForwardedCall certificateValidTo
              * @property {string|null} [program] ForwardedCall program
              * @property {boolean|null} [tokenNeedsSwitch] ForwardedCall tokenNeedsSwitch
+             * @property {string|null} [certificateUser] ForwardedCall certificateUser
              */
 
             /**
@@ -47084,6 +47085,14 @@ export const mokv = $root.mokv = (() => {
             ForwardedCall.prototype.tokenNeedsSwitch = false;
 
             /**
+             * ForwardedCall certificateUser.
+             * @member {string} certificateUser
+             * @memberof mokv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.certificateUser = "";
+
+            /**
              * Creates a new ForwardedCall instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ForwardedCall
@@ -47141,6 +47150,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.program);
                 if (message.tokenNeedsSwitch != null && $Object.hasOwnProperty.call(message, "tokenNeedsSwitch"))
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.tokenNeedsSwitch);
+                if (message.certificateUser != null && $Object.hasOwnProperty.call(message, "certificateUser"))
+                    writer.uint32(/* id 16, wireType 2 =*/130).string(message.certificateUser);
                 return writer;
             };
 
@@ -47269,6 +47280,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.tokenNeedsSwitch = reader.bool();
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.certificateUser = reader.stringVerify();
                             continue;
                         }
                     }

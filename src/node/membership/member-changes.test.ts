@@ -3,9 +3,11 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { leaderStatus, poolMember } from '../../../test/support/raft/leader-status.ts';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
+import { withdrawn } from '../../../test/support/server/fake-ports.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
+import { type Actor, internal } from '../server/access/actor.ts';
 import { MemberChanges } from './member-changes.ts';
 
 const other = 'fedcba9876543210';
@@ -44,7 +46,7 @@ describe('the leader of a cluster with an ID', () => {
       "n2 is a Go mökv node and cannot read this cluster's log",
     ],
   ])('rejects a node %s', async (_, found, message) => {
-    const added = membershipThatFinds(found).add(newMember);
+    const added = membershipThatFinds(found).add(internal, newMember);
     await expect(added).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
       message: expect.stringContaining(message),
@@ -64,7 +66,7 @@ describe('the leader of a cluster with an ID', () => {
     const membership = new MemberChanges(harness.replica, () =>
       Promise.reject(new Error('refused')),
     );
-    await expect(membership.add(newMember, 1)).rejects.toMatchObject({
+    await expect(membership.add(internal, newMember, 1)).rejects.toMatchObject({
       message: 'cannot find n2 at host:2: refused',
       metadata: { reason: 'absent-member' },
     });
@@ -74,11 +76,48 @@ describe('the leader of a cluster with an ID', () => {
     const { replica } = harness;
     replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
     harness.settle();
-    const promoted = new MemberChanges(replica, () => Promise.reject()).promote('n2');
+    const promoted = new MemberChanges(replica, () => Promise.reject()).promote(internal, 'n2');
     replica.changeConfiguration({ type: 'removeServer', id: 'n2' });
     harness.settle();
     await expect(promoted).rejects.toMatchObject({ code: 'NOT_FOUND' });
     expect(members()).toEqual(['n1']);
+  });
+
+  it('aborts a promotion whose caller loses access while the server catches up', async () => {
+    harness.replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
+    harness.settle();
+    const caller = { ...internal };
+    const promoted = new MemberChanges(harness.replica, () => Promise.reject()).promote(
+      caller,
+      'n2',
+    );
+    Object.assign(caller, withdrawn);
+    await expect(promoted).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+  });
+
+  it.each<[string, (changes: MemberChanges, caller: Actor) => Promise<unknown>]>([
+    [
+      'add',
+      (changes, caller) => changes.add(caller, { ...newMember, id: 'n3', address: 'host:3' }),
+    ],
+    ['demote', (changes, caller) => changes.demote(caller, 'n2')],
+    ['remove', (changes, caller) => changes.remove(caller, 'n2')],
+  ])('does not %s a server for a caller who loses access meanwhile', async (_, change) => {
+    const { replica } = harness;
+    replica.changeConfiguration({
+      type: 'addNonvoter',
+      id: 'n2',
+      address: 'host:2',
+      isStaging: true,
+    });
+    harness.settle();
+    const { lastIndex } = replica.status();
+    const caller = { ...internal };
+    const found = { speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
+    const changed = change(membershipThatFinds(found), caller);
+    Object.assign(caller, withdrawn);
+    await expect(changed).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(replica.status().lastIndex).toBe(lastIndex);
   });
 
   it('aborts the promotion of a new node that has stopped', async () => {
@@ -91,7 +130,7 @@ describe('the leader of a cluster with an ID', () => {
       () => Promise.reject(),
       () => [stopped as unknown as Member],
     );
-    await expect(membership.promote('n2')).rejects.toThrow(
+    await expect(membership.promote(internal, 'n2')).rejects.toThrow(
       'stopped responding before it had caught up',
     );
   });
@@ -100,7 +139,7 @@ describe('the leader of a cluster with an ID', () => {
     harness.replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
     harness.settle();
     await expect(
-      new MemberChanges(harness.replica, () => Promise.reject()).remove('n1'),
+      new MemberChanges(harness.replica, () => Promise.reject()).remove(internal, 'n1'),
     ).rejects.toMatchObject({
       message: 'the cluster would lose quorum without n1: it is the only voter',
       hint: expect.stringContaining('mokv member promote n2'),
@@ -142,10 +181,13 @@ it('a leader rejects an older node while a higher cluster version is being commi
   replica.propose({ type: 'set', key: bytes('a'), value: Buffer.from('1') }, () => {});
   harness.turn();
   const older = { id: 'n2', address: 'host:2', speaksMokv: true, clusterVersion: 1 };
-  const added = new MemberChanges(replica, async () => ({ ...older, clusterId: undefined })).add({
-    ...older,
-    nonVoter: true,
-  });
+  const added = new MemberChanges(replica, async () => ({ ...older, clusterId: undefined })).add(
+    internal,
+    {
+      ...older,
+      nonVoter: true,
+    },
+  );
   // The probe passes, and the change waits for the version.
   await setImmediate();
   harness.settle();
@@ -156,16 +198,19 @@ it('a leader rejects an older node while a higher cluster version is being commi
 it('a leader keeps a voter if the quorum would otherwise depend on an empty node', async () => {
   const { replica } = leaderWithEmptyNode(['n1', 'n2', 'n3']);
   expect(replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
-  await expect(new MemberChanges(replica, () => Promise.reject()).remove('n3')).rejects.toThrow(
-    '1 of 2 remaining voters can vote, but a quorum needs 2',
-  );
+  await expect(
+    new MemberChanges(replica, () => Promise.reject()).remove(internal, 'n3'),
+  ).rejects.toThrow('1 of 2 remaining voters can vote, but a quorum needs 2');
 });
 
 it('a leader rejects the second of two concurrent removals that are only safe alone', async () => {
   const harness = leaderWithEmptyNode(['n1', 'n2', 'n3', 'n4']);
   const membership = new MemberChanges(harness.replica, () => Promise.reject());
   let outcomes: PromiseSettledResult<void>[] | undefined;
-  void Promise.allSettled([membership.remove('n3'), membership.remove('n4')]).then((all) => {
+  void Promise.allSettled([
+    membership.remove(internal, 'n3'),
+    membership.remove(internal, 'n4'),
+  ]).then((all) => {
     outcomes = all;
   });
   await until('both calls to end', () => {
@@ -188,7 +233,7 @@ it('a leader does not pretend to demote a node that still asks to vote', async (
   harness.settle();
   const members = () => [poolMember('n2', { join: 'token' })];
   const membership = new MemberChanges(harness.replica, () => Promise.reject(), members);
-  await expect(membership.demote('n2')).rejects.toThrow('n2 is still joining');
+  await expect(membership.demote(internal, 'n2')).rejects.toThrow('n2 is still joining');
 });
 
 it('a leader demotes a wiped voter that went down while it asked to join', async () => {
@@ -211,7 +256,7 @@ it('a leader demotes a wiped voter that went down while it asked to join', async
     awaitApplied: (_: unknown, done: () => void) => done(),
   } as unknown as ReplicaHarness['replica'];
   const members = () => [poolMember('n2', { join: 'token' }, 'failed')];
-  await new MemberChanges(replica, () => Promise.reject(), members).demote('n2');
+  await new MemberChanges(replica, () => Promise.reject(), members).demote(internal, 'n2');
   expect(changes).toEqual([{ type: 'demoteVoter', id: 'n2' }]);
 });
 

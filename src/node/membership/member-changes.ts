@@ -32,6 +32,7 @@ import { toRejectionError } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { poll } from '../runtime/poll.ts';
+import type { Actor } from '../server/access/actor.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import { isNewMember } from './member-tags.ts';
 import { PendingVoters } from './pending-voters.ts';
@@ -75,7 +76,7 @@ export class MemberChanges implements ClusterMembership {
    * Adds the server as a non-voter and promotes it once it has caught up, because a down or lagging voter could cost
    * the cluster its quorum (Raft thesis §4.2.1, raft-wire §8.6).
    */
-  async add(member: NewMember, waitMs?: number): Promise<void> {
+  async add(actor: Actor, member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
     checkMember(id, address);
     if (!this.#hasAddress(id, address)) {
@@ -83,9 +84,9 @@ export class MemberChanges implements ClusterMembership {
       const change = { type: 'addNonvoter', id, address, isStaging: !nonVoter } as const;
       // Check again: the cluster version may have been raised while this change was queued.
       if (!this.#hasAddress(id, address))
-        await this.#change(change, () => this.#rejectIncompatible(verified));
+        await this.#change(actor, change, () => this.#rejectIncompatible(verified));
     }
-    if (!nonVoter) await this.promote(id);
+    if (!nonVoter) await this.promote(actor, id);
   }
 
   /** Verifies that the server at `address` has a peer certificate for `id` and is compatible with this cluster. */
@@ -101,7 +102,12 @@ export class MemberChanges implements ClusterMembership {
    * Proposes a change of the planner's before anything else can happen, so that its checks still hold. Resolves with
    * false if the change must be planned again. `added` is the server that the change adds.
    */
-  async changeNow(change: ConfigurationChange, added?: VerifiedMember): Promise<boolean> {
+  async changeNow(
+    actor: Actor,
+    change: ConfigurationChange,
+    added?: VerifiedMember,
+  ): Promise<boolean> {
+    actor.reauthorize();
     if (added !== undefined) this.#rejectIncompatible(added);
     const answer = this.#replica.changeConfiguration(change);
     if (answer.type === 'changeInProgress') return false;
@@ -109,45 +115,52 @@ export class MemberChanges implements ClusterMembership {
     return true;
   }
 
-  async promote(id: ServerId): Promise<void> {
+  async promote(actor: Actor, id: ServerId): Promise<void> {
     const { address, suffrage } = this.#server(id);
     if (suffrage === 'voter') return;
-    await this.#awaitCatchUp(id);
+    await this.#awaitCatchUp(actor, id);
     // A server removed in the meantime may have stopped, and must not be re-added as a voter.
     const requireMember = (): void => void this.#server(id);
-    await this.#change({ type: 'addVoter', id, address }, requireMember).catch((error: unknown) => {
-      // Ignore the error if the server is now a voter: an operator and the membership reconciler may have promoted it
-      // concurrently.
-      if (this.#server(id).suffrage !== 'voter') throw error;
-    });
+    await this.#change(actor, { type: 'addVoter', id, address }, requireMember).catch(
+      (error: unknown) => {
+        // Ignore the error if the server is now a voter: an operator and the membership reconciler may have promoted it
+        // concurrently.
+        if (this.#server(id).suffrage !== 'voter') throw error;
+      },
+    );
   }
 
-  async demote(id: ServerId): Promise<void> {
+  async demote(actor: Actor, id: ServerId): Promise<void> {
     this.#rejectIfJoining(this.#server(id));
     await this.#rejectQuorumLoss(this.#server(id));
-    const wasInvited = await this.#cancelPromotion(id);
+    const wasInvited = await this.#cancelPromotion(actor, id);
     const { suffrage, isStaging } = this.#server(id);
     if (wasInvited && suffrage !== 'voter' && !isStaging) return;
-    await this.#change({ type: 'demoteVoter', id });
+    await this.#change(actor, { type: 'demoteVoter', id });
   }
 
   /**
    * Removes a member. If the member is the leader, transfers leadership first to avoid a leaderless period, then
    * redirects the caller to the new leader for the removal.
    */
-  async remove(id: ServerId, isExpulsion = false): Promise<void> {
+  async remove(actor: Actor, id: ServerId, isExpulsion = false): Promise<void> {
     await this.#rejectQuorumLoss(this.#server(id));
     const { leader, configuration } = this.#requireLeader();
     if (leader?.id === id && votersOf(configuration).length > 1) {
-      const successor = await this.transferLeadership(undefined);
+      const successor = await this.transferLeadership(actor, undefined);
       throw notLeaderError(serverOf(configuration, successor));
     }
-    if (isExpulsion) await this.#cancelPromotion(id);
-    await this.#change({ type: 'removeServer', id, isExpulsion });
+    if (isExpulsion) await this.#cancelPromotion(actor, id);
+    await this.#change(actor, { type: 'removeServer', id, isExpulsion });
   }
 
-  async transferLeadership(target: ServerId | undefined, isManual = false): Promise<ServerId> {
+  async transferLeadership(
+    actor: Actor,
+    target: ServerId | undefined,
+    isManual = false,
+  ): Promise<ServerId> {
     if (target !== undefined) this.#server(target);
+    actor.reauthorize();
     const answer = this.#replica.transferLeadership(target, isManual);
     if (answer.type !== 'transferring' || !('target' in answer)) throw toRejectionError(answer);
     const settled = await poll(this.#scaleTimeout(limits.transferMs), () => {
@@ -160,7 +173,8 @@ export class MemberChanges implements ClusterMembership {
     });
   }
 
-  async stepDown(): Promise<void> {
+  async stepDown(actor: Actor): Promise<void> {
+    actor.reauthorize();
     this.#requireLeader();
     this.#replica.stepDown('an operator asked for it');
   }
@@ -174,10 +188,10 @@ export class MemberChanges implements ClusterMembership {
    * Resolves with whether the server was awaiting promotion. Skips the read barrier for an ordinary voter, because
    * demoting or removing that voter may be what restores the quorum.
    */
-  async #cancelPromotion(id: ServerId): Promise<boolean> {
+  async #cancelPromotion(actor: Actor, id: ServerId): Promise<boolean> {
     const mayBeListed =
       this.#server(id).suffrage !== 'voter' || this.pendingVoters.names.includes(id);
-    return mayBeListed && (await this.pendingVoters.remove(id));
+    return mayBeListed && (await this.pendingVoters.remove(actor, id));
   }
 
   /** The planner would undo the demotion of a node that still asks to vote. A former voter that is down does not. */
@@ -225,8 +239,9 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /** Waits for any pending change, proposes `change` if it is still safe, and resolves once it is applied. */
-  async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
+  async #change(actor: Actor, change: ConfigurationChange, check = (): void => {}): Promise<void> {
     const answer = await poll(this.#scaleTimeout(limits.pendingChangeMs), () => {
+      actor.reauthorize();
       check();
       this.#checkQuorumAfter(change);
       const attempt = this.#replica.changeConfiguration(change);
@@ -241,12 +256,13 @@ export class MemberChanges implements ClusterMembership {
   }
 
   /** Resolves once the server has all currently committed entries and, if it started with an empty disk, can vote. */
-  async #awaitCatchUp(id: ServerId): Promise<void> {
+  async #awaitCatchUp(actor: Actor, id: ServerId): Promise<void> {
     const { commitIndex } = this.#requireLeader();
     const peer = (): PeerStatus | undefined =>
       this.#requireLeader().peers.find((one) => one.id === id);
     const matchIndex = (): number => peer()?.matchIndex ?? 0;
     const done = await poll(limits.catchUpMs, () => {
+      actor.reauthorize();
       this.#server(id);
       if (this.#isNew(id)) return undefined;
       return (matchIndex() >= commitIndex && peer()?.acceptsHeartbeats === true) || undefined;

@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import type { Replica } from '../replica/replica.ts';
+import type { Actor } from '../server/access/actor.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
 
 /**
@@ -21,11 +22,11 @@ export class PendingVoters {
   }
 
   /** Resolves with whether the node was listed, once a new leader has applied its predecessors' entries. */
-  async remove(id: string): Promise<boolean> {
+  async remove(actor: Actor, id: string): Promise<boolean> {
     if (this.writer === undefined) return false;
     await promisify(this.#replica.readBarrier).call(this.#replica);
     if (!this.names.includes(id)) return false;
-    await this.writer.commit(() => ({ trust: { removePendingVoters: [id] } }));
+    await this.writer.commit(actor, () => ({ trust: { removePendingVoters: [id] } }));
     return true;
   }
 }

@@ -28,7 +28,7 @@ class World {
   readonly expelled = new Set<string>();
   readonly pending = {
     names: [] as string[],
-    remove: async (id: string): Promise<boolean> => {
+    remove: async (_: unknown, id: string): Promise<boolean> => {
       this.pending.names = this.pending.names.filter((name) => name !== id);
       return true;
     },
@@ -47,7 +47,7 @@ class World {
         if (this.hanging.has(member.id)) await new Promise(() => {});
         return { ...member, speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
       },
-      changeNow: async (change: ConfigurationChange) => this.#change(change),
+      changeNow: async (_: unknown, change: ConfigurationChange) => this.#change(change),
     };
     const raft = () => ({
       ...statusOf(id === 'n1' ? this.role : 'follower', this.servers),
@@ -100,7 +100,7 @@ class World {
 
 function peerOf(id: string, isLagging: boolean, isBlank: boolean): PeerStatus {
   const progress = { state: 'pipeline', matchIndex: 1, nextIndex: 2, inflight: 0 } as const;
-  const times = { lastContactMs: 0, lagMs: 0, writingMs: 0, unreachedMs: 0 };
+  const times = { lastContactMs: 0, lagMs: 0, writingMs: 0, unreachedMs: 0, isStale: false };
   const health = { acceptsHeartbeats: !isBlank, isResponsive: !isBlank, isCurrent: !isLagging };
   return { id, ...progress, ...times, ...health, isBlank };
 }

@@ -6,6 +6,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { AuditLog } from '../security/audit/audit-log.ts';
+import { internal } from '../server/access/actor.ts';
 import type { MemberChanges, VerifiedMember } from './member-changes.ts';
 import { isInOtherCluster, joinTokenOf } from './member-tags.ts';
 import { type GossipPool, type NodeTags, OwnTags } from './own-tags.ts';
@@ -149,13 +150,14 @@ export class MembershipReconciler {
       case 'acknowledge':
         return this.#tags.acknowledge(step.token);
       case 'forget':
-        return void (await pendingVoters.remove(id));
+        return void (await pendingVoters.remove(internal, id));
       case 'refuse':
         return this.#refuse(step);
       default: {
         const hasDirectory = serverOf(raft().configuration, id)?.directoryId !== undefined;
         const member = step.type === 'add' ? this.#verified.get(id) : undefined;
-        if (await membership.changeNow(step.change, member)) this.#report(step, hasDirectory);
+        if (await membership.changeNow(internal, step.change, member))
+          this.#report(step, hasDirectory);
       }
     }
   }

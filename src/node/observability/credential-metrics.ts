@@ -5,11 +5,11 @@ import type { MetricFamily, Sample } from './metric-families.ts';
 
 /** Exports counts only: user names would be unbounded labels, and the metrics port needs no authentication. */
 export function credentialMetrics(
-  node: { readonly subjects: Subjects },
+  node: { readonly summary: { readonly subjects: Subjects } },
   users: { readonly acceptsTokens: boolean },
 ): MetricFamily[] {
   const read = (): Sample[] => {
-    const due = findDueCredentials(node.subjects.byName.values(), {
+    const due = findDueCredentials(node.summary.subjects.byName.values(), {
       nowMs: unixTimeMs(),
       acceptsTokens: users.acceptsTokens,
     }).filter((one) => !isShortLived(one));

@@ -15,7 +15,10 @@ const dropWarning =
  * member with the least capacity raises the alarm first. A node whose memory does not limit the store raises none.
  */
 export function storeAlarms(
-  { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
+  {
+    summary: { bytes },
+    quota,
+  }: { readonly summary: { readonly bytes: number }; readonly quota: StoreQuota },
   memory: DetectedMemory,
 ): Alarm[] {
   if (quota.isExempt) return [];

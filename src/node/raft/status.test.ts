@@ -62,6 +62,23 @@ it('a leader has contact during its lease, then counts from the last quorum resp
   expect(raft.status(now)).toMatchObject({ role: 'follower', leaderContactMs: now - electedAt });
 });
 
+it('a new leader calls a silent peer stale only once a former leader there would have noticed it', () => {
+  const [former, next] = [raftIn(['a', 'b', 'c']), raftIn(['a', 'b', 'c'])];
+  let now = 0;
+  // In the worst case, the former leader hears from its quorum until the next one is elected.
+  for (; next.status(now).role !== 'leader'; now += 10) {
+    for (const raft of [former, next]) {
+      raft.tick(now);
+      for (const message of settle(raft, now)) grant(raft, message, now);
+    }
+  }
+  former.applied(former.status(now).lastIndex);
+  const untilMs = now + 5 * electionTimeoutMs;
+  for (; !next.status(now).peers[0]?.isStale && now < untilMs; now += 10) former.tick(now);
+  expect(now).toBeLessThan(untilMs);
+  expect(former.status(now).isStale).toBe(true);
+});
+
 it('a restarted node applies entries up to its stored commit index without a leader', () => {
   const raft = raftIn(['a', 'b', 'c'], 1);
   expect(raft.status(0).commitIndex).toBe(1);

@@ -17,7 +17,6 @@ import { hasSlowDisk } from './yield-leadership.ts';
 /** Builds the node status shown to operators. */
 export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
   const { role, persistence, log, membership } = state;
-  const peers = role.type === 'leader' ? [...role.peers.values()] : [];
   const { lagMs, isCurrent, isStale } = computeFreshness(state, now);
   const { writingMs, lastWriteMs } = persistence.writeTimes(now);
   return {
@@ -49,7 +48,10 @@ export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
     logBytes: log.bytes,
     configuration: membership.latest.configuration,
     configurationIndex: membership.latest.configurationIndex,
-    peers: peers.map((peer) => buildPeerStatus(state, peer, now)),
+    peers:
+      role.type === 'leader'
+        ? [...role.peers.values()].map((peer) => buildPeerStatus(state, role, peer, now))
+        : [],
   };
 }
 
@@ -81,7 +83,12 @@ function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: n
   return commitIndex === log.lastIndex ? 0 : now - role.committedAt;
 }
 
-function buildPeerStatus(state: RaftState, peer: Progress, now: number): PeerStatus {
+function buildPeerStatus(
+  state: RaftState,
+  { startedAt }: Leadership,
+  peer: Progress,
+  now: number,
+): PeerStatus {
   const lastContactMs = peer.contactAt === undefined ? undefined : now - peer.contactAt;
   // Report a lag of at least the time since the last contact. Even if a disconnected peer has every entry, it has no
   // way to confirm that it is up to date.
@@ -99,6 +106,11 @@ function buildPeerStatus(state: RaftState, peer: Progress, now: number): PeerSta
     isBlank: peer.isBlank,
     lagMs,
     isCurrent: isWithinLagLimit(state, lagMs),
+    // A former leader, and whoever still follows it, count as up to date until its lease ends, within this margin.
+    isStale: !isWithinLagLimit(
+      state,
+      (lagMs ?? now - startedAt) - state.settings.electionTimeoutMs,
+    ),
     writingMs: peer.writingMs,
     unreachedMs: isReplicationStalled(state, peer) ? now - peer.servedAt : 0,
   };
@@ -195,6 +207,8 @@ export interface RaftStatus extends LocalFreshness {
 }
 
 export interface PeerStatus extends NodeFreshness {
+  /** Whether the peer has been behind or cut off for so long that it must have noticed by itself. */
+  readonly isStale: boolean;
   readonly id: ServerId;
   readonly state: ProgressState;
   readonly matchIndex: number;

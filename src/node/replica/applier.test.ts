@@ -7,6 +7,7 @@ import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { Readiness } from '../observability/readiness.ts';
+import { internal } from '../server/access/actor.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import { ChangeFeed, createLocalNode } from '../start/local-node.ts';
 
@@ -66,10 +67,10 @@ function finishLoads(): void {
 it('serves from the old store while a snapshot that fits is loaded', () => {
   harness.snapshotFootprint = { bytes: node.memory.limitOf('incoming'), heapBytes: 0 };
   install(6);
-  expect(node.get(key)?.value).toBe('3');
+  expect(node.read(internal).get(key)?.value).toBe('3');
   expect(node.memory.used.incoming).toBe(harness.snapshotFootprint.bytes);
   finishLoads();
-  expect(node.get(key)?.value).toBe('6');
+  expect(node.read(internal).get(key)?.value).toBe('6');
   expect(node.memory.used.incoming).toBe(0);
 });
 
@@ -85,21 +86,12 @@ describe('with a snapshot that does not fit next to the store', () => {
   });
 
   it('rejects reads, and keeps reporting the last revision and the users', () => {
-    const { subjects } = node;
+    const { subjects } = node.summary;
     install(6);
     harness.tick();
-    for (const read of [
-      () => node.get(key),
-      () => node.view(),
-      () => node.leases(),
-      () => node.sessions(),
-      () => node.retention,
-      () => node.history.eventsAt(2),
-    ]) {
-      expect(read).toThrow(unavailable);
-    }
+    expect(() => node.read(internal)).toThrow(unavailable);
     expect(node.status()).toMatchObject({ appliedIndex: 3, revision: 2, keys: 1 });
-    expect(node.subjects).toBe(subjects);
+    expect(node.summary.subjects).toBe(subjects);
     expect(node.isTooSlowForReads).toBe(true);
     expect(node.memory.used.store).toBe(0);
     const readiness = new Readiness(node);
@@ -110,7 +102,7 @@ describe('with a snapshot that does not fit next to the store', () => {
       reason: 'loading a snapshot',
     });
     finishLoads();
-    expect(node.get(key)?.value).toBe('6');
+    expect(node.read(internal).get(key)?.value).toBe('6');
   });
 
   it('pauses the load while views pin too much of the old store', () => {
@@ -121,7 +113,7 @@ describe('with a snapshot that does not fit next to the store', () => {
     view[Symbol.dispose]();
     harness.tick();
     finishLoads();
-    expect(node.get(key)?.value).toBe('6');
+    expect(node.read(internal).get(key)?.value).toBe('6');
   });
 
   it('loads only the newer snapshot if one arrives during a pause', () => {

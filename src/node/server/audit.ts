@@ -19,13 +19,22 @@ export interface AuditedCaller {
   readonly peer: string;
   /** The caller's User-Agent, which forwarded calls carry along. It is not audited, because anyone can forge it. */
   readonly program?: string;
-  /** The caller's credentials. Calls on the same connection with the same token (or no token) share this object. */
-  readonly auth: {
-    readonly token?: PresentedToken | undefined;
-    readonly sslPeerCertificate?:
-      | Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'>
-      | undefined;
-  };
+  readonly auth: Credentials;
+}
+
+/** What a call has presented. Calls on the same connection with the same token (or no token) share this object. */
+export interface Credentials {
+  readonly token?: PresentedToken | undefined;
+  readonly sslPeerCertificate?:
+    | (Pick<PeerCertificate, 'serialNumber' | 'fingerprint256' | 'valid_from' | 'valid_to'> &
+        CertificateName)
+    | undefined;
+}
+
+/** The fields that decide which user a certificate names. */
+export interface CertificateName {
+  readonly ca?: boolean;
+  readonly subject?: { readonly CN?: unknown };
 }
 
 /** An audited action, whether or not it succeeded. */

@@ -3,6 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { textOf } from '../../shared/keys/byte-string.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { isOneKey, type KeyRange, rangeOfPrefix } from '../kv/key-range.ts';
+import { internal } from './access/actor.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** @throws UNAVAILABLE if this node's data has diverged from the majority. */
@@ -41,7 +42,7 @@ export function nonMemberError(
 
 /** The error for a revision that is older than this node's history. */
 export function compactedError(node: LocalNode, revision: number): MokvError {
-  const { compactedRevision } = node.history;
+  const { compactedRevision } = node.summary.history;
   const current = node.status().revision;
   return new MokvError(
     'COMPACTED',
@@ -67,7 +68,8 @@ function describeKeys(range: KeyRange): string {
   return range.start === '' ? 'the store' : `the keys under ${name}`;
 }
 
-function notRetainedHint({ retention, history }: LocalNode, range: KeyRange): string {
+function notRetainedHint(node: LocalNode, range: KeyRange): string {
+  const { retention, history } = node.read(internal);
   const since = retention.sinceOf(range);
   const known = "'mokv history KEY' shows the available versions";
   if (history.compactedRevision === 0) return known;

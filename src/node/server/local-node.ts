@@ -1,19 +1,17 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
-import type { ByteString } from '../../shared/keys/byte-string.ts';
-import type { ClientSession } from '../kv/client-sessions.ts';
-import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
+import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';
-import type { Lease } from '../kv/leases.ts';
 import type { Retention } from '../kv/retention/retention.ts';
+import type { Store } from '../kv/store.ts';
 import type { StoreView } from '../kv/store-state.ts';
-import type { Subjects } from '../kv/subjects.ts';
-import type { Item } from '../kv/tree/items.ts';
 import type { Leader } from '../raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
+import type { StoreSummary } from '../replica/store-summary.ts';
 import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import type { Pacer } from '../runtime/pacer/pacer.ts';
+import type { Actor } from './access/actor.ts';
 
 /** The clock used for key expiry. */
 export interface StoreClock {
@@ -44,24 +42,19 @@ export interface LocalNode extends StoreClock {
   readonly isTooSlowForReads: boolean;
   /** True if this node's data has diverged from the majority and must not be served. */
   readonly isDiverged: boolean;
-  /**
-   * False while the store has been dropped to free memory for loading a snapshot. Reading keys, leases, sessions,
-   * retention or events then throws UNAVAILABLE. Revisions, sizes, clocks and subjects keep their last values.
-   */
+  /** False while the store has been dropped to free memory for loading a snapshot. */
   readonly hasStore: boolean;
   /** Returns a Raft server's client address. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**
-   * Resolves when the command is durable on a quorum and applied locally.
-   * Rejects with NOT_LEADER, NO_LEADER or RESOURCE_EXHAUSTED if it was definitely not proposed, UNIMPLEMENTED if a
-   * non-mokv member would not understand it, and OUTCOME_UNKNOWN if it may still commit.
-   */
-  propose(command: Command): Promise<CommandOutcome>;
-  /**
-   * Callback version of `propose`. `done` runs inside the replica's loop, so it must be fast and must not throw.
+   * Reauthorizes the actor and proposes a command. `done` is called when the command is durable on a quorum and applied
+   * locally. It runs inside the replica's loop, so it must be fast and must not throw. The error is OUTCOME_UNKNOWN if
+   * the command may still commit, and UNIMPLEMENTED if a non-mokv member would not understand it.
+   *
    * Commands submitted with the same `sequence` object are applied in submission order. Others may be reordered.
    */
   submit(
+    actor: Actor,
     command: Command,
     done: (error: Error | undefined, outcome: CommandOutcome | undefined) => void,
     sequence?: object,
@@ -75,57 +68,44 @@ export interface LocalNode extends StoreClock {
   readonly barrierTimeMs: number;
   /** How far `timeMs` is ahead of this node's wall clock. */
   readonly aheadMs: number;
-  readonly revision: number;
-  /** Store clock time at which the last applied batch was proposed, in Unix milliseconds; 0 if there is none. */
-  readonly lastBatchMs: number;
-  /** The clock used for lease expiry, as of the last applied batch. It advances only while the cluster has a leader. */
-  readonly leaseClockMs: number;
   /** Time since this node last proposed a batch; 0 unless it is the leader. */
   readonly elapsedMs: number;
-  /** The cluster version, which determines the store's enabled features. */
-  readonly clusterVersion: number;
-  /** Total size of the keys and values in the store. */
-  readonly storeBytes: number;
   readonly quota: StoreQuota;
   readonly memory: MemoryPool;
   /** Tracks the memory pinned by point-in-time store views. Any view held across an await must be registered here. */
   readonly views: PinnedViews;
   readonly spools: { open(): Spool | undefined };
-  get(key: ByteString): Item | undefined;
-  /** Whether any key in [`start`, `end`) has expired by `timeMs` but is not deleted yet. */
-  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;
-  /** Returns a view of the current store, unaffected by later writes. O(1). */
-  view(): StoreView;
   /**
-   * Builds a view at a past revision, yielding to other calls. Undefined if the revision is in the future or before
-   * `history.compactedRevision`.
+   * The store's revision, sizes, clocks, users and roles, but none of its contents. It keeps its last values while
+   * `hasStore` is false. Do not cache this object: restoring a snapshot replaces it.
    */
-  viewAt(revision: number): Promise<StoreView | undefined>;
-  /** The store's recent changes. Do not cache this object: restoring a snapshot replaces it. */
-  readonly history: History;
+  readonly summary: Omit<StoreSummary, 'history'> & {
+    readonly history: Pick<History, 'compactedRevision' | 'compaction'>;
+  };
   /**
-   * Retention rules and retained versions. Do not cache this object: restoring a snapshot replaces it. Use `view()` for
-   * a stable copy.
+   * Reauthorizes the actor and returns the current store. Do not keep it across an await; take a `view()` instead.
+   * @throws like `reauthorize`, or UNAVAILABLE unless `hasStore`
    */
-  readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'>;
-  /**
-   * The cluster's users and roles. This object is replaced on every change. Loading a snapshot, or restoring a backup
-   * with users, also replaces every user and role object in it.
-   */
-  readonly subjects: Subjects;
+  read(actor: Actor): ReadableStore;
   /** Subscribes to store changes and returns an unsubscribe function. The listener must be fast and must not throw. */
   followChanges(listener: ChangeListener): () => void;
-  /** Runs a read-only query against the current local store. */
-  query(query: Query): CommandOutcome;
-  /** Looks up a lease by ID or alias. */
-  lease(name: number | string): Lease | undefined;
-  leases(): Iterable<Lease>;
-  /** Returns a request's recorded outcome, if it is still retained. */
-  outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined;
-  /** Returns the current client sessions, unaffected by later writes. */
-  sessions(): Iterable<ClientSession>;
   status(): NodeStatus;
 }
+
+type ReadableStore = Pick<
+  Store,
+  | 'get'
+  | 'hasOverdue'
+  | 'history'
+  | 'lease'
+  | 'leases'
+  | 'outcomeOf'
+  | 'query'
+  | 'revision'
+  | 'sessions'
+  | 'stepsToViewAt'
+  | 'view'
+> & { readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'> };
 
 /** A first-in, first-out queue of chunks on disk. */
 export interface Spool {
@@ -156,6 +136,31 @@ export interface NodeStatus {
   readonly storeBytes: number;
 }
 
+/** Promise version of `LocalNode.submit`. */
+export function propose(
+  node: Pick<LocalNode, 'submit'>,
+  actor: Actor,
+  command: Command,
+): Promise<CommandOutcome> {
+  return new Promise((resolve, reject) =>
+    node.submit(actor, command, (error, outcome) => (outcome ? resolve(outcome) : reject(error))),
+  );
+}
+
+/**
+ * Builds a view at a past revision, yielding to other calls. Undefined if the revision is in the future or before
+ * `history.compactedRevision`.
+ */
+export function viewAt(
+  node: LocalNode,
+  actor: Actor,
+  revision: number,
+): Promise<StoreView | undefined> {
+  return node.pacer.run(
+    node.views.guard((track) => node.read(actor).stepsToViewAt(revision, track)),
+  );
+}
+
 /** Whether this is a single-node cluster without hold-version, which raises its version on demand. */
 export function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
   const { configuration, versionHolders } = node.status().raft;
@@ -163,6 +168,6 @@ export function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
 }
 
 /** The cluster version that a new command can rely on. */
-export function usableClusterVersion(node: Pick<LocalNode, 'status' | 'clusterVersion'>): number {
-  return raisesVersionAlone(node) ? clusterVersions.current : node.clusterVersion;
+export function usableClusterVersion(node: Pick<LocalNode, 'status' | 'summary'>): number {
+  return raisesVersionAlone(node) ? clusterVersions.current : node.summary.clusterVersion;
 }

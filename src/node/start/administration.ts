@@ -4,6 +4,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { logLevels } from '../observability/logger.ts';
 import { certificateInfos } from '../security/tls/certificate-reports.ts';
+import type { Actor } from '../server/access/actor.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { fromCallback } from './local-node.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -20,11 +21,11 @@ export class Administration implements NodeAdministration {
     return this.#parts.logger.level;
   }
 
-  async drain(drained: boolean): Promise<void> {
+  async drain(actor: Actor, drained: boolean): Promise<void> {
     const { config, journal, readiness, replica, membership } = this.#parts;
     // Raft would hand over by itself, but the caller expects that to be over when the call returns.
     const successor = drained ? replica.status().successorIfDrained : undefined;
-    if (successor !== undefined) await membership.transferLeadership(successor);
+    if (successor !== undefined) await membership.transferLeadership(actor, successor);
     replica.setConditions({ isDrained: drained });
     readiness.drain(drained);
     journal.record({ code: drained ? 'drained' : 'undrained', node: config.nodeName });

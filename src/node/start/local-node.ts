@@ -26,12 +26,6 @@ export function createLocalNode(
   { clientAddressOf, quota, spools, isDiverged }: LocalNodeDependencies,
 ): LocalNode {
   const state = new NodeState(id, replica, isDiverged);
-  // A leader whose data has diverged would return wrong results, so it rejects commands while it transfers leadership.
-  const submit: LocalNode['submit'] = (command, done, sequence) => {
-    if (isDiverged() && isLeader(state))
-      done(divergedNodeError(id, { reason: leaderChange }), undefined);
-    else replica.propose(command, done, sequence);
-  };
   const members: Omit<LocalNode, keyof NodeState> = {
     pacer: replica.pacer,
     quota,
@@ -39,22 +33,22 @@ export function createLocalNode(
     memory: replica.memory,
     views: replica.views,
     clientAddressOf,
-    propose: (command) => fromCallback((done) => submit(command, done)),
-    submit,
+    submit: (actor, command, done, sequence) => {
+      try {
+        actor.reauthorize();
+        // A leader whose data has diverged would return wrong results, so it rejects commands while it hands over.
+        if (isDiverged() && isLeader(state)) throw divergedNodeError(id, { reason: leaderChange });
+      } catch (error) {
+        return done(error as Error, undefined);
+      }
+      replica.propose(command, done, sequence);
+    },
     readBarrier: () => fromCallback((done) => replica.readBarrier(done)),
-    get: (key) => replica.store.get(key),
-    hasOverdue: (start, end, timeMs) => replica.store.hasOverdue(start, end, timeMs),
-    view: () => replica.store.view(),
-    viewAt: (revision) =>
-      replica.pacer.run(
-        replica.views.guard((track) => replica.store.stepsToViewAt(revision, track)),
-      ),
+    read: (actor) => {
+      actor.reauthorize();
+      return replica.store;
+    },
     followChanges: (listener) => changes.follow(listener),
-    query: (query) => replica.store.query(query),
-    lease: (name) => replica.store.lease(name),
-    leases: () => replica.store.leases(),
-    outcomeOf: (request) => replica.store.outcomeOf(request),
-    sessions: () => replica.store.sessions(),
     status: () => statusOf(replica),
   };
   return Object.assign(state, members);
@@ -96,10 +90,6 @@ class NodeState {
     return this.#replica.settings.electionTimeoutMs;
   }
 
-  get revision(): number {
-    return this.#replica.summary.revision;
-  }
-
   get timeMs(): number {
     return this.#replica.timeMs;
   }
@@ -120,36 +110,12 @@ class NodeState {
     return this.#replica.barrierTimeMs;
   }
 
-  get lastBatchMs(): number {
-    return this.#replica.summary.timeMs;
-  }
-
-  get leaseClockMs(): number {
-    return this.#replica.summary.leaseClockMs;
-  }
-
   get elapsedMs(): number {
     return this.#replica.elapsedMs;
   }
 
-  get clusterVersion(): number {
-    return this.#replica.summary.clusterVersion;
-  }
-
-  get storeBytes(): number {
-    return this.#replica.summary.bytes;
-  }
-
-  get subjects(): LocalNode['subjects'] {
-    return this.#replica.summary.subjects;
-  }
-
-  get retention(): LocalNode['retention'] {
-    return this.#replica.store.retention;
-  }
-
-  get history(): LocalNode['history'] {
-    return this.#replica.summary.history;
+  get summary(): LocalNode['summary'] {
+    return this.#replica.summary;
   }
 }
 

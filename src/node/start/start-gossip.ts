@@ -27,6 +27,7 @@ import { serverOf, votersOf } from '../raft/membership/configuration.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
+import { internal } from '../server/access/actor.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
 import type { NodeParts } from './node-parts.ts';
 
@@ -159,7 +160,7 @@ async function leave(
 ): Promise<void> {
   const { role, configuration } = replica.status();
   const isAlone = votersOf(configuration).every(({ id }) => id === config.nodeName);
-  if (role === 'leader' && !isAlone) await membership.transferLeadership(undefined);
+  if (role === 'leader' && !isAlone) await membership.transferLeadership(internal, undefined);
   await pool.leave();
   if (isAlone) return;
   const isMember = () => serverOf(replica.status().configuration, config.nodeName) !== undefined;

@@ -80,7 +80,9 @@ function repeatCheck(
 /** Recovery and restore write a snapshot that starts a new configuration. They don't always record the former ID. */
 function isRecovered({ node, replica }: NodeParts): boolean {
   const { snapshotIndex, configurationIndex } = replica.status();
-  return snapshotIndex === configurationIndex || node.subjects.trust.formerClusterIds.length > 0;
+  return (
+    snapshotIndex === configurationIndex || node.summary.subjects.trust.formerClusterIds.length > 0
+  );
 }
 
 async function findJoinProblem(

@@ -19,7 +19,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
   const { config, managed, reloads } = parts;
   if (config.managed === undefined) return;
   let facts = readClusterFacts(parts);
-  let { revocations } = parts.node.subjects.trust;
+  let { revocations } = parts.node.summary.subjects.trust;
   let checkedMs = 0;
   let running: Promise<void> | undefined;
   const check = (): Promise<void> => {
@@ -33,7 +33,7 @@ export async function startManaged(shutdown: Shutdown, parts: NodeParts): Promis
     if (running !== undefined) return;
     const before = facts;
     facts = readClusterFacts(parts);
-    const { trust } = parts.node.subjects;
+    const { trust } = parts.node.summary.subjects;
     const hasChanged =
       JSON.stringify(before) !== JSON.stringify(facts) || revocations !== trust.revocations;
     revocations = trust.revocations;
@@ -72,6 +72,6 @@ function readClusterFacts({ config, node, replica, gossip, readiness }: NodePart
     advertisedHost: config.advertised.gossip.host,
     hasCluster: term > 0 && readiness.hasCaughtUp,
     isRevoked: (certificate) =>
-      findRevocation(node.subjects, 'root', certificate.toLegacyObject()) !== undefined,
+      findRevocation(node.summary.subjects, 'root', certificate.toLegacyObject()) !== undefined,
   };
 }

@@ -41,10 +41,10 @@ import type { Forwarding } from '../server/forwarding/forwarding.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
 import { createAccessLogger, createDenialRecorder } from '../server/grpc/access-log.ts';
-import type { CallRecord, Interceptor } from '../server/grpc/call-context.ts';
 import type { GracePeriod } from '../server/grpc/drain.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
+import type { CallRecord, Interceptor } from '../server/grpc/interceptor.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
@@ -109,7 +109,7 @@ export async function startServices(
   const usage = () => readUsage({ node, memory, store });
   options.metrics.register(usageMetrics(usage));
   const sharing = await startSharedState(shutdown, options, accessWriter);
-  const batches = { store, statistics: options.statistics };
+  const batches = { store, statistics: options.statistics, leaderCalls: options.forwarding };
   const interceptors = createInterceptors(options, { ...access, memory, activity });
   const served = {
     rpcs: [

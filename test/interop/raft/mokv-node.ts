@@ -1,3 +1,5 @@
+import { internal } from '../../../src/node/server/access/actor.ts';
+import { propose } from '../../../src/node/server/local-node.ts';
 import { peerState } from '../../../src/shared/cluster/member-state.ts';
 // A mokv node without gRPC (Raft, storage, state machine and transport), controlled like the Go test node. It retains
 // very little log so that tests can force snapshots.
@@ -205,11 +207,11 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
   switch (request.command) {
     case 'set': {
       const bytes = Buffer.from(value, 'base64');
-      await node.port.propose({ type: 'set', key: byteStringOfText(key), value: bytes });
+      await propose(node.port, internal, { type: 'set', key: byteStringOfText(key), value: bytes });
       return undefined;
     }
     case 'delete':
-      await node.port.propose({ type: 'delete', key: byteStringOfText(key) });
+      await propose(node.port, internal, { type: 'delete', key: byteStringOfText(key) });
       return undefined;
     case 'append':
       throw new Error('only Go nodes can append raw entries');
@@ -218,15 +220,15 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
     case 'state':
       return stateOf(node);
     case 'add-voter':
-      return node.membership.add({ id: server, address, nonVoter: false });
+      return node.membership.add(internal, { id: server, address, nonVoter: false });
     case 'add-nonvoter':
-      return node.membership.add({ id: server, address, nonVoter: true });
+      return node.membership.add(internal, { id: server, address, nonVoter: true });
     case 'demote':
-      return node.membership.demote(server);
+      return node.membership.demote(internal, server);
     case 'remove':
       return remove(node, server);
     case 'transfer':
-      return node.membership.transferLeadership(server);
+      return node.membership.transferLeadership(internal, server);
   }
 }
 

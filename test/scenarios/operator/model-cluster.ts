@@ -155,7 +155,7 @@ export class ModelCluster {
     return {
       history: this.history,
       writer: {
-        commit: async (decide) => {
+        commit: async (_, decide) => {
           await machine.running?.node.readBarrier();
           if (machine !== this.leader) throw notLeaderError(undefined);
           const decision = decide({ subjects: this.subjects } as AccessState);

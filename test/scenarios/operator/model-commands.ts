@@ -6,6 +6,7 @@ import { StrictReader } from '../../../src/api/strict-reader.ts';
 import { assess } from '../../../src/client/health/assess.ts';
 import { serveKeyQuery } from '../../../src/node/gossip/key-queries.ts';
 import { keyChanges, nextKeys } from '../../../src/node/security/managed/key-changes.ts';
+import { internal } from '../../../src/node/server/access/actor.ts';
 import { nextPolicy } from '../../../src/node/server/administration/policy-service.ts';
 import { decideRotationStep } from '../../../src/node/server/administration/rotation-decision.ts';
 import type { LeaderCalls } from '../../../src/node/server/grpc/leader-calls.ts';
@@ -85,7 +86,7 @@ export async function changeKey(
   const deadline = cluster.connected.includes(via)
     ? Number.POSITIVE_INFINITY
     : performance.now() + 30;
-  const call = { deadline, identity: { user: 'root', peer: '', auth: {} } };
+  const call = { deadline, caller: callerNamed('root') };
   const { answers, shared } = await keyChanges({ ...reach(via), leaderCalls }).run({
     operation,
     key,
@@ -110,7 +111,7 @@ export async function rotate(
   checkStepOrder(step, last.step);
   const install = async (targets: ModelMachine[], certificate: string, key = '') => {
     const next = new X509Certificate(certificate);
-    const calls = targets.map(async (one) => reach(one).rotation.install(next, key));
+    const calls = targets.map(async (one) => reach(one).rotation.install(internal, next, key));
     await Promise.allSettled(calls);
     await Promise.all(calls);
   };

@@ -97,7 +97,7 @@ export async function startModelNode(
   let newest = installed.policy?.version ?? 0;
   const onApplied = (): void => {
     shared.enforcePolicy();
-    newest = Math.max(newest, node.subjects.trust.policy?.version ?? 0);
+    newest = Math.max(newest, node.summary.subjects.trust.policy?.version ?? 0);
     expect(shared.status()?.policy?.version, `the policy in effect on ${id}`).toBe(newest);
   };
   onApplied();
@@ -132,7 +132,7 @@ export async function startModelNode(
         tlsFiles: [{ use: 'peer', authorities: [...trusted] }],
         sharedState: shared.status(),
         rotation: rotation.progress,
-        backupCoverage: node.subjects.trust.backups ?? null,
+        backupCoverage: node.summary.subjects.trust.backups ?? null,
       });
     },
   };
@@ -142,7 +142,6 @@ function createNode(id: string, around: NodeEnvironment, start: number, onApplie
   let position = start;
   const node = {
     id,
-    clusterVersion: clusterVersions.current,
     // Long enough that no wait ends early on a busy machine.
     electionTimeoutMs: 60_000,
     isDiverged: false,
@@ -151,8 +150,9 @@ function createNode(id: string, around: NodeEnvironment, start: number, onApplie
       const leader = around.leader();
       return leader === undefined ? undefined : { id: leader, address: leader };
     },
-    get subjects() {
-      return around.history[position] ?? noSubjects;
+    get summary() {
+      const subjects = around.history[position] ?? noSubjects;
+      return { subjects, clusterVersion: clusterVersions.current };
     },
     async readBarrier() {
       if (around.leader() === undefined) throw notLeaderError(undefined);

@@ -1,5 +1,6 @@
 import type { Command, CommandOutcome, Write } from '../../../src/node/kv/commands/command.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import { internal } from '../../../src/node/server/access/actor.ts';
 import { namedRange } from '../../../src/node/server/store/key-access.ts';
 import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
 import { limits as sizeLimits } from '../../../src/shared/keys/size-limits.ts';
@@ -139,7 +140,7 @@ export class BulkClient {
     world.scheduler.soon(() =>
       process?.run(() => {
         process.call(
-          () => process.reads.view({ revision }, namedRange({})),
+          () => process.reads.view(internal, { revision }, namedRange({})),
           (_, found) => {
             if (found === undefined) return;
             const { view } = found;

@@ -123,7 +123,7 @@ export class ServedWatch {
     if (lastPoll !== undefined && lastPoll.atMs > Math.max(this.#roomSinceMs, awakeSinceMs)) {
       this.#changes?.passed(lastPoll.revision);
     }
-    this.#lastPoll = { revision: node.revision, atMs: now };
+    this.#lastPoll = { revision: node.summary.revision, atMs: now };
   }
 
   #changesAfter(revision: number): ChangeStream {
@@ -172,10 +172,10 @@ export class ServedWatch {
     );
     this.#changes ??= this.#changesAfter(revision);
     const { snapshotIndex } = watch.viewOf(process);
-    this.#created = { revision: process.node.revision, snapshotIndex };
+    this.#created = { revision: process.node.summary.revision, snapshotIndex };
     if (behind) world.marks.hit('watchBeganBehind');
-    if (revision < process.node.revision) world.marks.hit('watchBeganInPast');
-    if (revision > process.node.revision) world.marks.hit('watchBeganInFuture');
+    if (revision < process.node.summary.revision) world.marks.hit('watchBeganInPast');
+    if (revision > process.node.summary.revision) world.marks.hit('watchBeganInFuture');
   }
 
   /** Clients treat CREATED or PROGRESS without `behind` as proof that the node is up to date, so verify that. */
@@ -184,7 +184,7 @@ export class ServedWatch {
     const { lags } = this.#options.watch;
     const what = (): string =>
       `${this.#name} received ${Kind[kind]}${behind ? ' with behind=true' : ''}`;
-    if (!behind) lags.checkMissingRevision(process, process.node.revision + 1, 0, what);
+    if (!behind) lags.checkMissingRevision(process, process.node.summary.revision + 1, 0, what);
     else if (!this.#wasBehind) lags.checkWatchDisruption(process, what);
     this.#wasBehind ||= behind;
   }

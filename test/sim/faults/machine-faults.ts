@@ -1,3 +1,4 @@
+import { internal } from '../../../src/node/server/access/actor.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import { corruptFile } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -133,7 +134,7 @@ function injectDiskFault(fault: DiskFault, context: MachineFaultContext): void {
 
 function drain({ process }: Machine, drained: boolean): void {
   if (process === undefined || process.isPaused) return;
-  const work = async () => process.membership?.administration.drain(drained);
+  const work = async () => process.membership?.administration.drain(internal, drained);
   process.call(work, () => {});
 }
 

@@ -1,6 +1,7 @@
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
 import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
+import { internal } from '../../../src/node/server/access/actor.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
@@ -186,7 +187,7 @@ export class Operator implements Intentions {
     const { id } = machine;
     machine.start();
     const run = ({ changes }: SimMembership) =>
-      changes.add({ id, address: machine.address, nonVoter: false });
+      changes.add(internal, { id, address: machine.address, nonVoter: false });
     this.#ask({ id, run }, 'addedByCommand');
   }
 
@@ -206,19 +207,19 @@ export class Operator implements Intentions {
 
   #promote(id: string): void {
     this.overruled.add(id);
-    this.#ask({ id, run: ({ changes }) => changes.promote(id) }, 'nonvoterPromoted');
+    this.#ask({ id, run: ({ changes }) => changes.promote(internal, id) }, 'nonvoterPromoted');
   }
 
   #demote(id: string, mark: MarkName): void {
     this.overruled.add(id);
     const isSafe = (configuration: Configuration) => this.#canSpare(id, configuration);
-    this.#ask({ id, isSafe, run: ({ changes }) => changes.demote(id) }, mark);
+    this.#ask({ id, isSafe, run: ({ changes }) => changes.demote(internal, id) }, mark);
   }
 
   #remove(id: string, mark: MarkName = 'nodeRemoved'): void {
     this.overruled.add(id);
     const isSafe = (configuration: Configuration) => this.#canSpare(id, configuration);
-    this.#ask({ id, isSafe, run: ({ changes }) => changes.remove(id, true) }, mark);
+    this.#ask({ id, isSafe, run: ({ changes }) => changes.remove(internal, id, true) }, mark);
   }
 
   #leave(id: string): void {

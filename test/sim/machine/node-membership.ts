@@ -86,7 +86,7 @@ export class NodeMembership implements SimMembership {
     this.changes = new MemberChanges(replica, (peer) => this.#probe(peer), members);
     const { pendingVoters } = this.changes;
     pendingVoters.writer = {
-      commit: async (decide) => {
+      commit: async (_, decide) => {
         const decision = decide({ subjects: replica.summary.subjects } as AccessState);
         await this.commitTrust(decision.trust ?? {});
         return decision;

@@ -1,4 +1,3 @@
-import type { KeyRange } from '../../../src/node/kv/key-range.ts';
 import type { Admission } from '../../../src/node/membership/admission.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
@@ -16,7 +15,7 @@ import { snapshotLimitsOf } from '../../../src/node/replica/snapshots.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
-import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
+import type { Watch, WatchEncoder, Watcher } from '../../../src/node/server/watch/watch.ts';
 import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
 import { ChangeFeed, createLocalNode } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
@@ -322,8 +321,8 @@ class AwaitedReplica extends Replica {
 class ObservedHub extends WatchHub {
   readonly #watches = new WeakMap<WatchEncoder, Watch>();
 
-  override open(range: KeyRange, firstRevision: number, encoder: WatchEncoder): Watch {
-    const watch = super.open(range, firstRevision, encoder);
+  override open(watcher: Watcher, firstRevision: number, encoder: WatchEncoder): Watch {
+    const watch = super.open(watcher, firstRevision, encoder);
     this.#watches.set(encoder, watch);
     return watch;
   }

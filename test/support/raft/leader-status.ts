@@ -26,6 +26,7 @@ export const healthyPeerFields = {
   isCurrent: true,
   isResponsive: true,
   isBlank: false,
+  isStale: false,
   writingMs: 0,
   unreachedMs: 0,
 } as const;

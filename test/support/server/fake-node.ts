@@ -18,6 +18,7 @@ import type { LocalFreshness, RaftStatus } from '../../../src/node/raft/status.t
 import { PinnedViews } from '../../../src/node/runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../../../src/node/runtime/memory/pool.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
+import type { Actor } from '../../../src/node/server/access/actor.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
@@ -133,8 +134,11 @@ export class FakeNode implements LocalNode {
     return this.proposal(command);
   }
 
-  submit(command: Command, done: Parameters<LocalNode['submit']>[1]): void {
-    this.propose(command).then(
+  submit(actor: Actor, command: Command, done: Parameters<LocalNode['submit']>[2]): void {
+    Promise.try(() => {
+      actor.reauthorize();
+      return this.propose(command);
+    }).then(
       (outcome) => done(undefined, outcome),
       (error: Error) => done(error, undefined),
     );
@@ -143,6 +147,15 @@ export class FakeNode implements LocalNode {
   async readBarrier(): Promise<void> {
     this.barriers += 1;
     if (!this.hasLeader) throw new MokvError('NO_LEADER', 'no leader is known');
+  }
+
+  get summary(): Store {
+    return this.#store;
+  }
+
+  read(actor: Actor): Store {
+    actor.reauthorize();
+    return this.#store;
   }
 
   get revision(): number {

@@ -1,5 +1,10 @@
 import type { mokv } from '../../../src/api/gen/messages.js';
+import { Store } from '../../../src/node/kv/store.ts';
+import type { Actor } from '../../../src/node/server/access/actor.ts';
 import type { Authorization } from '../../../src/node/server/access/authorization.ts';
+import { Caller } from '../../../src/node/server/access/caller.ts';
+import { allowAll } from '../../../src/node/server/access/insecure-access.ts';
+import { Origin } from '../../../src/node/server/activity/origin.ts';
 import type {
   ClusterMembership,
   NewMember,
@@ -19,6 +24,7 @@ import type { AuditedAction, AuditRecorder } from '../../../src/node/server/audi
 import { KeyScope } from '../../../src/node/server/audit.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
 import type { StopVerdict } from '../../../src/shared/cluster/member-state.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
 
 /** Accepts and records every admin operation. */
 export class FakeAdministration implements NodeAdministration {
@@ -26,7 +32,7 @@ export class FakeAdministration implements NodeAdministration {
   isDrained = false;
   logLevel = 'info';
 
-  async drain(drained: boolean): Promise<void> {
+  async drain(_: Actor, drained: boolean): Promise<void> {
     this.isDrained = drained;
   }
 
@@ -155,23 +161,23 @@ export class FakeInspection implements LogInspection {
 export class FakeMembership implements ClusterMembership {
   readonly changes: string[] = [];
 
-  async add({ id, address, nonVoter }: NewMember): Promise<void> {
+  async add(_: Actor, { id, address, nonVoter }: NewMember): Promise<void> {
     this.changes.push(`add ${id} ${address} ${nonVoter ? 'nonvoter' : 'voter'}`);
   }
 
-  async promote(id: string): Promise<void> {
+  async promote(_: Actor, id: string): Promise<void> {
     this.changes.push(`promote ${id}`);
   }
 
-  async demote(id: string): Promise<void> {
+  async demote(_: Actor, id: string): Promise<void> {
     this.changes.push(`demote ${id}`);
   }
 
-  async remove(id: string): Promise<void> {
+  async remove(_: Actor, id: string): Promise<void> {
     this.changes.push(`remove ${id}`);
   }
 
-  async transferLeadership(target: string | undefined): Promise<string> {
+  async transferLeadership(_: Actor, target: string | undefined): Promise<string> {
     this.changes.push(`transfer ${target ?? 'to the best'}`);
     return target ?? 'n2';
   }
@@ -212,9 +218,16 @@ export function lazyAuthorization(opened: () => Authorization): Authorization {
 export const noMembers = { execute: () => Promise.reject(new Error('there is no other member')) };
 
 /** A caller whose access is never withdrawn. */
-export function callerNamed(user: string) {
-  return { user, reauthorize: () => undefined };
+export function callerNamed(user: string): Caller {
+  const rules = { node: { summary: new Store() }, authorization: allowAll() };
+  return new Caller(rules, new Origin(user, '127.0.0.1:1', ''), {}, { type: 'authenticated' });
 }
+
+export const withdrawn: Actor = {
+  reauthorize: () => {
+    throw new MokvError('PERMISSION_DENIED', 'access was withdrawn');
+  },
+};
 
 /** The test server is unmanaged, so its policy and gossip keys are its own. */
 export const unsharedState = {

@@ -6,6 +6,7 @@ import { status } from '@grpc/grpc-js';
 import { toCallStatus } from '../../../src/api/error-status.ts';
 import { mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
+import type { Command } from '../../../src/node/kv/commands/command.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import { ConnectionScheduler } from '../../../src/node/runtime/pacer/connection-scheduler.ts';
 import {
@@ -15,7 +16,6 @@ import {
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import { ClientActivity } from '../../../src/node/server/activity/client-activity.ts';
 import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
-import type { UnaryCall } from '../../../src/node/server/grpc/call-context.ts';
 import type { CallServer, Handler } from '../../../src/node/server/grpc/call-server.ts';
 import {
   type PlainGrpcServer,
@@ -23,6 +23,7 @@ import {
   startGrpcServer,
   startPlainGrpcServer,
 } from '../../../src/node/server/grpc/grpc-server.ts';
+import type { UnaryCall } from '../../../src/node/server/grpc/interceptor.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import {
   type ConnectionHandler,
@@ -225,7 +226,7 @@ export class FakeServer extends CannedServices {
   /** The shared store as this server sees it. `serve` runs each write and each read barrier. */
   #node(serve: <Result>(run: () => Promise<Result>) => Promise<Result>): LocalNode {
     const { store } = this;
-    const propose: LocalNode['propose'] = (command) =>
+    const propose = (command: Command) =>
       serve(async () => {
         this.#mustLead();
         return store.propose(command);
@@ -237,8 +238,7 @@ export class FakeServer extends CannedServices {
       get freshness() {
         return freshness();
       },
-      propose,
-      submit: (command, done) =>
+      submit: (_, command, done) =>
         void propose(command).then(
           (outcome) => done(undefined, outcome),
           (error: Error) => done(error, undefined),

@@ -1,7 +1,7 @@
 import { api } from '../../../src/api/gen/messages.js';
 import { kvService } from '../../../src/api/services.ts';
-import type { UnaryCall } from '../../../src/node/server/grpc/call-context.ts';
 import type { Handler } from '../../../src/node/server/grpc/call-server.ts';
+import type { UnaryCall } from '../../../src/node/server/grpc/interceptor.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { withOverrides } from './with-overrides.ts';
 

@@ -11,6 +11,7 @@ import { isInOtherCluster } from '../../membership/member-tags.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { internal } from '../../server/access/actor.ts';
 import { snapshotParts } from '../../server/administration/save-snapshot.ts';
 import { BackupData } from '../../server/backup-data.ts';
 import type { LocalNode } from '../../server/local-node.ts';
@@ -51,7 +52,7 @@ export interface BackupsOptions {
   readonly record: BackupRecord | undefined;
   readonly node: Pick<
     LocalNode,
-    'id' | 'isDiverged' | 'clusterId' | 'status' | 'readBarrier' | 'view' | 'views' | 'spools'
+    'id' | 'isDiverged' | 'clusterId' | 'status' | 'readBarrier' | 'read' | 'views' | 'spools'
   >;
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
@@ -236,7 +237,7 @@ export class Backups {
   async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
     const { node, journal, log } = this.#options;
     const startMs = performance.now();
-    const view = node.view();
+    const view = node.read(internal).view();
     const source = { nodeId: node.id, version, term: node.status().raft.term, timeMs };
     const origin = { node: node.id, timeMs, index: view.appliedIndex };
     let saving: Promise<{ readonly file: string; readonly bytes: number }> | undefined;

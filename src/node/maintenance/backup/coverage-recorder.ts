@@ -5,9 +5,11 @@ import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
 import { isInOtherCluster } from '../../membership/member-tags.ts';
+import { internal } from '../../server/access/actor.ts';
+import type { Caller } from '../../server/access/caller.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
-import { type Rpc, type ServedCall, unary } from '../../server/grpc/rpc.ts';
+import { type Rpc, unary } from '../../server/grpc/rpc.ts';
 import type { LocalNode } from '../../server/local-node.ts';
 import {
   dismissCoverage,
@@ -34,7 +36,7 @@ export class CoverageRecorder {
 
   /** The record, updated with what this node knows from gossip. */
   get current(): BackupCoverage | undefined {
-    return nextCoverage(this.#node.subjects.trust.backups, this.#observe());
+    return nextCoverage(this.#node.summary.subjects.trust.backups, this.#observe());
   }
 
   /**
@@ -49,14 +51,13 @@ export class CoverageRecorder {
   /** On the leader, commits the record if it is outdated. */
   async update(): Promise<void> {
     if (isLeader(this.#node) && this.#changeTo(this.current))
-      await this.#writer.commit(() => ({ trust: this.#changeTo(this.current) }));
+      await this.#writer.commit(internal, () => ({ trust: this.#changeTo(this.current) }));
   }
 
-  async dismiss(call: ServedCall): Promise<void> {
-    await this.#writer.commit(
-      () => ({ trust: this.#changeTo(dismissCoverage(this.current)) }),
-      call,
-    );
+  async dismiss(caller: Caller): Promise<void> {
+    await this.#writer.commit(caller, () => ({
+      trust: this.#changeTo(dismissCoverage(this.current)),
+    }));
   }
 
   #observe(): ObservedMember[] {
@@ -71,7 +72,7 @@ export class CoverageRecorder {
 
   /** Never raises a single node's cluster version, which would prevent a rollback before its first write. */
   #changeTo(backups: BackupCoverage | undefined): { backups: BackupCoverage } | undefined {
-    const { clusterVersion, subjects } = this.#node;
+    const { clusterVersion, subjects } = this.#node.summary;
     if (backups === undefined || clusterVersion < clusterVersions.sharedState) return undefined;
     return isDeepStrictEqual(backups, subjects.trust.backups) ? undefined : { backups };
   }
@@ -83,8 +84,8 @@ export function dismissBackupsRpc(recorder: CoverageRecorder): Rpc {
     onLeader: true,
     requires: { type: 'cluster', actions: ['admin'] },
     audit: { type: 'admin' },
-    handle: async (_, call) => {
-      await recorder.dismiss(call);
+    handle: async (_, { caller }) => {
+      await recorder.dismiss(caller);
       return {};
     },
   });

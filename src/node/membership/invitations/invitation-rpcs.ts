@@ -4,7 +4,7 @@ import { invitationService } from '../../../api/services.ts';
 import { isNodeName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
-import { type Rpc, unary } from '../../server/grpc/rpc.ts';
+import { publicUnary, type Rpc, unary } from '../../server/grpc/rpc.ts';
 import { type InvitationParts, InvitationService } from './invitation-service.ts';
 
 /** The mokv.v1.Invitations methods. `writer` is undefined on a node without TLS. */
@@ -33,7 +33,7 @@ export function invitationRpcs(parts: InvitationParts, writer: AccessWriter | un
       requires,
       awaitsLog: () => true,
       audit: { type: 'unaudited' },
-      handle: () => requireService().list(),
+      handle: (_, { caller }) => requireService().list(caller),
     }),
     unary({
       method: invitationService.revoke,
@@ -46,7 +46,7 @@ export function invitationRpcs(parts: InvitationParts, writer: AccessWriter | un
       handle: (request, call) => requireService().revoke(request, call),
     }),
     // The service audits this method itself, because unauthenticated clients could otherwise flood the audit log.
-    unary({
+    publicUnary({
       method: redeemMethod,
       requires: { type: 'invitation' },
       handle: (request, call) => requireService().redeem(request, call),

@@ -17,12 +17,14 @@ import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ClusterRotation, Invitation } from '../../kv/trust.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
+import { internal } from '../../server/access/actor.ts';
+import type { Caller } from '../../server/access/caller.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { latestRotation } from '../../server/administration/rotation-decision.ts';
 import { type AuditRecorder, outcomeOf } from '../../server/audit.ts';
 import { invalid } from '../../server/errors.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
-import type { ServedCall } from '../../server/grpc/rpc.ts';
+import type { PublicCall, ServedCall } from '../../server/grpc/served-call.ts';
 import { RateLimit } from '../../server/http2/abuse-limits.ts';
 import { checkJoiner, clockSkewMsMax, decideRedemption, requireUsable } from './redemption.ts';
 import { Roster, type RosterParts } from './roster.ts';
@@ -83,7 +85,7 @@ export class InvitationService {
     const { certificate, key } = await issueInvitation(authority, createdMs, validityMs);
     const invitation: Invitation = {
       serial: certificate.serialNumber,
-      creator: call.user,
+      creator: call.caller.user,
       createdMs,
       expiresMs: certificate.validToDate.getTime(),
       replaces,
@@ -92,12 +94,12 @@ export class InvitationService {
       attemptHash: '',
     };
     await managed.remember();
-    await this.#writer.commit(({ subjects: { trust }, timeMs }) => {
+    await this.#writer.commit(call.caller, ({ subjects: { trust }, timeMs }) => {
       this.#checkRotation(latestRotation(trust, authority.certificate), authority);
       const removeInvitations = makeRoom([...trust.invitations.values()], timeMs);
       return { trust: { invitations: [invitation], removeInvitations } };
-    }, call);
-    call.auditDetail = {
+    });
+    call.record.auditDetail = {
       invitation: invitationIdOf(invitation.serial),
       serial: invitation.serial,
       ttl_ms: validityMs,
@@ -128,8 +130,8 @@ export class InvitationService {
     };
   }
 
-  async list(): Promise<mokv.v1.IListInvitationsResponse> {
-    const { subjects, timeMs } = await this.#writer.readState();
+  async list(caller: Caller): Promise<mokv.v1.IListInvitationsResponse> {
+    const { subjects, timeMs } = await this.#writer.readState(caller);
     const all = [...subjects.trust.invitations.values()];
     return { invitations: all.filter(({ expiresMs }) => expiresMs > timeMs).map(toMessage) };
   }
@@ -143,20 +145,20 @@ export class InvitationService {
       throw new MokvError('INVALID_ARGUMENT', 'an invitation ID must be 12 hexadecimal digits', {
         hint,
       });
-    const { revoked } = await this.#writer.commit(({ subjects }) => {
+    const { revoked } = await this.#writer.commit(call.caller, ({ subjects }) => {
       const all = [...subjects.trust.invitations.values()];
       const found = all.find(({ serial }) => invitationIdOf(serial) === id);
       if (found === undefined)
         throw new MokvError('NOT_FOUND', `invitation ${id} not found`, { hint });
       return { revoked: found, trust: { removeInvitations: [found.serial] } };
-    }, call);
+    });
     const warning = `${revoked.usedBy} has already used this invitation and holds the CA key; to lock it out, remove the member and rotate the CA`;
     return { invitation: toMessage(revoked), warnings: revoked.usedBy === '' ? [] : [warning] };
   }
 
   async redeem(
     request: mokv.v1.RedeemInvitationRequest,
-    { identity, method }: ServedCall,
+    { record: { identity, method } }: PublicCall,
   ): Promise<mokv.v1.IRedeemInvitationResponse> {
     const serial = identity.auth.sslPeerCertificate?.serialNumber ?? '';
     const record = (error?: unknown): void =>
@@ -184,13 +186,18 @@ export class InvitationService {
   ): Promise<mokv.v1.IRedeemInvitationResponse> {
     const roster = this.#roster;
     this.#requireLeader();
-    const { replaces, usedBy } = requireUsable(await this.#writer.readState(), serial, request);
-    checkJoiner(request, this.#parts.node.clusterVersion, unixTimeMs());
+    const { replaces, usedBy } = requireUsable(
+      await this.#writer.readState(internal),
+      serial,
+      request,
+    );
+    checkJoiner(request, this.#parts.node.summary.clusterVersion, unixTimeMs());
     await roster.rejectRunning(usedBy || replaces);
     await this.#requireAuthority();
     const files = await this.#parts.readMemberFiles();
     const seeds = roster.seedsFor(request.name);
-    await this.#writer.commit((state) => ({
+    // The invitation is the credential, and the decision checks it again.
+    await this.#writer.commit(internal, (state) => ({
       trust: decideRedemption(state, roster, serial, request),
     }));
     return { ...files, seeds, isMember: roster.serverOf(request.name) !== undefined };
@@ -232,7 +239,7 @@ export class InvitationService {
     const local = await withConfigurationFile(managed.directory, () =>
       readRotation(managed.directory),
     );
-    if (local && `${local.new}` !== node.subjects.trust.rotation?.certificate)
+    if (local && `${local.new}` !== node.summary.subjects.trust.rotation?.certificate)
       throw rotatingError('that was started offline');
     return authority;
   }

@@ -43,7 +43,7 @@ export class Roster {
 
   /** The names of the members, and of the nodes that have recently redeemed an invitation. */
   names(): string[] {
-    const invited = [...this.#node.subjects.trust.invitations.values()]
+    const invited = [...this.#node.summary.subjects.trust.invitations.values()]
       .filter(({ usedBy, expiresMs }) => usedBy !== '' && expiresMs > unixTimeMs())
       .map(({ usedBy }) => usedBy);
     return [...new Set([...this.#rpcAddresses().keys(), ...invited])];

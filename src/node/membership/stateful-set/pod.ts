@@ -8,6 +8,7 @@ import type { RaftStatus } from '../../raft/status.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { poll } from '../../runtime/poll.ts';
 import type { AuditLog } from '../../security/audit/audit-log.ts';
+import { internal } from '../../server/access/actor.ts';
 import type { MemberChanges } from '../member-changes.ts';
 import { missingFounders, type ScalingStep, scalingSteps } from './scaling-steps.ts';
 import { isSurplus, ordinalOf, type ReadScale, type Scale } from './stateful-set.ts';
@@ -217,13 +218,13 @@ export class Pod {
     const { membership, pool, audit } = this.#options;
     switch (step.type) {
       case 'add':
-        await membership.add({ id: step.id, address: step.address, nonVoter: false });
+        await membership.add(internal, { id: step.id, address: step.address, nonVoter: false });
         return audit.recordNodeAction('AddMember', { member: step.id, reason: 'scaled up' });
       case 'remove':
-        await membership.remove(step.id);
+        await membership.remove(internal, step.id);
         return audit.recordNodeAction('RemoveMember', { member: step.id, reason: 'scaled down' });
       case 'handOver':
-        return void (await membership.transferLeadership(undefined));
+        return void (await membership.transferLeadership(internal, undefined));
       case 'forget':
         return pool.forceLeave(step.id, true);
     }

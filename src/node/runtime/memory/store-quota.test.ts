@@ -84,7 +84,7 @@ describe('with the budget of a pool', () => {
     const refusal = quota.checkGrowth(0);
     expect(refusal?.message).toContain('because of the open connections and watches on n1');
     expect(refusal?.hint).toContain('close connections or watches on n1');
-    expect(storeAlarms({ storeBytes: 300 * MiB, quota }, memory)).toMatchObject([
+    expect(storeAlarms({ summary: { bytes: 300 * MiB }, quota }, memory)).toMatchObject([
       { kind: 'store-full', remedy: expect.stringContaining('close connections') },
     ]);
     expect(quota.checkRestore(held(400), true)?.hint).toContain('close connections');
@@ -161,7 +161,7 @@ it.each([
   [1, 0, undefined],
   [150, 0, 'store-nearly-full'],
 ])('a store of %i MiB with a setting of %s has the alarm %s', (size, setting, kind) => {
-  const node = { storeBytes: size * MiB, quota: quotaOf(held(size), setting) };
+  const node = { summary: { bytes: size * MiB }, quota: quotaOf(held(size), setting) };
   expect(storeAlarms(node, memory)[0]?.kind).toBe(kind);
 });
 

@@ -114,7 +114,7 @@ async function commit(
   attempt: Attempt,
 ): Promise<undefined> {
   const { gossip, leaderCalls } = parts;
-  const { identity, deadline } = change.call;
+  const { caller, deadline } = change.call;
   // Only `use` says which side of a split pool has the right primary key.
   const rivals = change.operation === 'use' ? [] : await findRivals(parts, change, attempt);
   if (rivals.length > 0)
@@ -124,19 +124,19 @@ async function commit(
     );
   const baseVersion = attempt.base.gossipKeys?.version ?? 0;
   const request = { baseVersion, fingerprints: gossip.ownKeys.map(fingerprintOf) };
-  await callLeader(leaderCalls, commitMethod, request, { identity, deadline });
+  await callLeader(leaderCalls, commitMethod, request, { caller, deadline });
 }
 
 /** Finds the running members outside this node's pool whose keys may be newer than its own. */
 async function findRivals(
   { node, leaderCalls }: KeyChangeParts,
-  { call: { identity } }: KeyChange,
+  { call: { caller } }: KeyChange,
   { answers, wasEdited }: Attempt,
 ): Promise<string[]> {
   const { servers } = node.status().raft.configuration;
   const outside = servers.filter(({ id }) => !answers.some(({ name, ok }) => ok && name === id));
   const rivals = outside.map(async (member) => {
-    const call = callLeader(leaderCalls, clusterService.status, {}, { identity, member });
+    const call = callLeader(leaderCalls, clusterService.status, {}, { caller, member });
     const status = await within(scaleTimeout(limits.statusMs, node), call.catch(ignoreMokvError));
     const state = status?.sharedState?.gossipKeys?.state;
     const mayBeNewer = state === 'edited' || state === 'unrecorded' || (state && wasEdited);
@@ -152,10 +152,9 @@ export function commitKeysRpc(writer: AccessWriter): Rpc {
     requires: { type: 'cluster', actions: ['admin'] },
     audit: { type: 'unaudited' },
     handle: async (request, call) => {
-      await writer.commit(
-        ({ subjects }) => ({ trust: { gossipKeys: nextKeys(subjects.trust.gossipKeys, request) } }),
-        call,
-      );
+      await writer.commit(call.caller, ({ subjects }) => ({
+        trust: { gossipKeys: nextKeys(subjects.trust.gossipKeys, request) },
+      }));
       return {};
     },
   });

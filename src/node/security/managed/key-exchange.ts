@@ -77,11 +77,11 @@ async function* askMembers(
     .status()
     .raft.configuration.servers.filter(({ id }) => id !== node.id)
     .sort((a, b) => isLeader(b) - isLeader(a));
-  const identity = { user: `node ${node.id}`, peer: node.id, auth: {} };
+  const caller = { user: `node ${node.id}`, peer: node.id, auth: {} };
   for (const member of members) {
     const signature = sign(null, statement(node.id, member.id), caKey);
     const request = { ...wanted, member: node.id, signature };
-    const call = callLeader(leaderCalls, fetchKeysMethod, request, { identity, member });
+    const call = callLeader(leaderCalls, fetchKeysMethod, request, { caller, member });
     const response = await within(scaleTimeout(limits.fetchMs, node), call.catch(ignoreMokvError));
     if (response !== undefined) yield response.keys;
   }

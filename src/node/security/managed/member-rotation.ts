@@ -9,6 +9,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import type { ClusterRotation } from '../../kv/trust.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
+import type { Actor } from '../../server/access/actor.ts';
 import {
   concurrentRotationError,
   latestRotation,
@@ -28,7 +29,7 @@ const limits = {
 export interface MemberRotationOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
-  readonly node: Pick<LocalNode, 'id' | 'leader' | 'readBarrier' | 'subjects'>;
+  readonly node: Pick<LocalNode, 'id' | 'leader' | 'readBarrier' | 'summary'>;
   readonly managed: ManagedNode;
   readonly certificates: Certificates | undefined;
   readonly revocations: Revocations | undefined;
@@ -50,7 +51,7 @@ export class MemberRotation implements RotatingMember, CatchUpTask {
   /** The step that this node has missed, if it can apply it. */
   target(): ClusterRotation | undefined {
     const { node, managed } = this.#options;
-    const { rotation } = node.subjects.trust;
+    const { rotation } = node.summary.subjects.trust;
     const isDue = managed.isManaged && node.leader !== undefined && rotation !== this.#applied;
     return isDue ? rotation : undefined;
   }
@@ -86,8 +87,9 @@ export class MemberRotation implements RotatingMember, CatchUpTask {
     }));
   }
 
-  install(next: X509Certificate, keyPem: string): Promise<void> {
+  install(actor: Actor, next: X509Certificate, keyPem: string): Promise<void> {
     return this.#withRotation(async (rotation) => {
+      actor.reauthorize();
       if (rotation?.certificate !== `${next}`) throw concurrentRotationError();
       await this.#apply(rotation, keyPem).catch((error: unknown) => {
         if (!(error instanceof MokvError) || error.code === 'INVALID_ARGUMENT') throw error;
@@ -124,7 +126,7 @@ export class MemberRotation implements RotatingMember, CatchUpTask {
     return this.#runSerially(async () => {
       const signer = await this.readSigner();
       await node.readBarrier();
-      return work(latestRotation(node.subjects.trust, signer), signer);
+      return work(latestRotation(node.summary.subjects.trust, signer), signer);
     });
   }
 

@@ -20,8 +20,7 @@ const policyOf = (version: number, digest: string): ClusterPolicy => ({
 function startMember(logged: { policy?: ClusterPolicy; policyBase: number }) {
   const node = {
     id: 'n2',
-    clusterVersion: clusterVersions.current,
-    subjects: noSubjects,
+    summary: { clusterVersion: clusterVersions.current, subjects: noSubjects },
     readBarrier: () => new Promise<void>(ignore),
     status: () => ({ raft: leaderStatus('n1', ['n1', 'n2']) }),
   };
@@ -53,7 +52,7 @@ function startMember(logged: { policy?: ClusterPolicy; policyBase: number }) {
   /** Resolves with the digest in effect right after the entry, and the one that is then saved. */
   return async (policy: ClusterPolicy): Promise<string[]> => {
     const change = { version: 0, name: '', subject: undefined, loginKey: '', trust: { policy } };
-    node.subjects = withSubjectChange(node.subjects, change);
+    node.summary.subjects = withSubjectChange(node.summary.subjects, change);
     shared.enforcePolicy();
     const { active } = digests;
     await shared.catchUp('policy');

@@ -7,6 +7,7 @@ import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts
 import type { LoggedTrust, Trust, TrustChange } from '../../kv/trust.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { internal } from '../../server/access/actor.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { checkNotDiverged } from '../../server/errors.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
@@ -103,11 +104,11 @@ export class SharedState {
   /** Whether this node follows the cluster's versions. Otherwise, its files are its own. */
   get isFollowing(): boolean {
     const { managed, node } = this.#parts;
-    return managed.isMember && node.clusterVersion >= clusterVersions.sharedState;
+    return managed.isMember && node.summary.clusterVersion >= clusterVersions.sharedState;
   }
 
   get trust(): Trust {
-    return this.#parts.node.subjects.trust;
+    return this.#parts.node.summary.subjects.trust;
   }
 
   /** Must be called as soon as the trust state changes, before another call is served. Never throws. */
@@ -145,7 +146,7 @@ export class SharedState {
       const { trust } = this;
       await this.#update(name, trust).catch((cause: unknown) => this.#fail(name, cause));
       if (this.#nextAction(name) === 'adopt')
-        await writer?.commit(() => ({
+        await writer?.commit(internal, () => ({
           trust:
             this.#nextAction(name) === 'adopt'
               ? items[name].toChange(this.trust, this.#installed[name])
@@ -203,7 +204,9 @@ export class SharedState {
     const { node, items, readiness } = this.#parts;
     const digest = items[name].digest();
     const isReplaying =
-      name === 'policy' && !readiness.hasCaughtUp && node.subjects.version <= this.#replaysThrough;
+      name === 'policy' &&
+      !readiness.hasCaughtUp &&
+      node.summary.subjects.version <= this.#replaysThrough;
     const installed = this.#installed[name];
     return digest === undefined ? undefined : { digest, installed, isReplaying };
   }

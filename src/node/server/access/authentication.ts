@@ -2,7 +2,7 @@ import type { PeerCertificate } from 'node:tls';
 import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { AuditedCaller, PresentedToken } from '../audit.ts';
+import type { AuditedCaller, CertificateName, PresentedToken } from '../audit.ts';
 import { describeCertificateOf, RejectedCredential } from './rejected-credential.ts';
 
 /** The certificate fields that identify the caller. TLS has already verified the chain. */
@@ -79,7 +79,7 @@ export function userOfCertificate(certificate: CallerCertificate, nowMs: number)
 }
 
 /** Returns the user that a certificate names, if any. Does not check whether it is valid. */
-export function nameInCertificate({ ca, subject }: CallerCertificate): string | undefined {
+export function nameInCertificate({ ca, subject }: CertificateName): string | undefined {
   const name: unknown = subject?.CN;
   return !ca && typeof name === 'string' && isUserName(name) ? name : undefined;
 }

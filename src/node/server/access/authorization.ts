@@ -3,6 +3,7 @@ import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts
 import { readTextFile } from '../../../shared/files/small-file.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
+import type { Actor } from './actor.ts';
 import { type FileWatcher, watchFiles } from './file-watcher.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { hasAdmin } from './policy-explanation.ts';
@@ -71,7 +72,7 @@ export interface Authorization {
    * Writes each file atomically and activates the new rules. The caller must have checked that `author` remains an
    * admin under them. Rejects with CONFIG or FILE_PERMISSION, or if `author` is no longer authorized.
    */
-  replace(rules: NewRules, author: { readonly user: string; reauthorize(): void }): Promise<void>;
+  replace(rules: NewRules, author: Actor & { readonly user: string }): Promise<void>;
   /**
    * Enforces the rules immediately. They supersede what the files contain now, but not a later edit.
    * @throws CONFIG

@@ -1,9 +1,11 @@
 import { X509Certificate } from 'node:crypto';
+import type { PeerCertificate } from 'node:tls';
 import { inspect } from 'node:util';
 import type { Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { messagesOf, openStream, sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import type { ClientIdentity } from '../../../../test/support/server/tls-identities.ts';
 import { api } from '../../../api/gen/messages.js';
 import {
   accessService,
@@ -54,15 +56,20 @@ function changeBob(fields: Partial<SubjectChange['subject']>): void {
   apply({ name: 'bob', subject: bob && { ...bob, ...fields } });
 }
 
+function revoke(certificate: string): void {
+  const { serialNumber: serial } = new X509Certificate(certificate);
+  apply({ trust: { revocations: [{ serial, user: '', revokedMs: 1, expiresMs: 0 }] } });
+}
+
 async function addBob(): Promise<void> {
   const grant = [...rules, ...otherRules];
   await call(root, accessService.changeSubject, { name: 'bob', add: true, grant });
 }
 
-async function withToken(withdraw: () => void) {
+async function withToken(withdraw: () => void, identity?: ClientIdentity) {
   await addBob();
   const { response } = await call(root, accessService.createToken, { user: 'bob' });
-  return { client: await server.connectWith(response?.secret), withdraw };
+  return { client: await server.connectWith(response?.secret, identity), withdraw };
 }
 
 /** Each grants access, and returns a function that withdraws it as applying a log entry does. */
@@ -82,9 +89,11 @@ const grants: Record<string, () => Promise<{ client: Client; withdraw(): void }>
   certificate: async () => {
     await addBob();
     const identity = await server.authority.client('bob');
-    const { serialNumber: serial } = new X509Certificate(identity.cert);
-    const revocations = [{ serial, user: '', revokedMs: 1, expiresMs: 0 }];
-    return { client: server.connect(identity), withdraw: () => apply({ trust: { revocations } }) };
+    return { client: server.connect(identity), withdraw: () => revoke(identity.cert) };
+  },
+  'certificate that accompanies a token': async () => {
+    const identity = await server.authority.client('proxy');
+    return withToken(() => revoke(identity.cert), identity);
   },
   token: () => withToken(() => changeBob({ tokens: [] })),
   'token switch': () => withToken(() => apply({ trust: { acceptsTokens: false } })),
@@ -107,6 +116,7 @@ const callsThatWait: Record<string, Attempt> = {
       { dryRun: true, ifAbsent: true, items: [{ key, value }] },
     ]),
   'etcd range': (client) => call(client, kvMethods.range, etcdKey),
+  'etcd range stream': (client) => readAll(client, kvMethods.rangeStream, etcdKey),
   'etcd snapshot': (client) => readAll(client, maintenanceMethods.snapshot, {}),
   backup: (client) => readAll(client, clusterService.saveSnapshot, {}),
   'list of users': (client) => call(client, accessService.listSubjects, {}),
@@ -228,6 +238,35 @@ describe.each(Object.keys(grants))('after the withdrawal of a %s', (kind) => {
   });
 });
 
+/** Executes a read that a follower has forwarded with bob's token. */
+async function forwardWithToken(needsSwitch: boolean, sslPeerCertificate?: PeerCertificate) {
+  const [{ id = '', hash = '' } = {}] = server.node.subjects.byName.get('bob')?.tokens ?? [];
+  const forwarded = {
+    method: kvService.get.path,
+    request: kvService.get.requestSerialize({ key }),
+    caller: {
+      user: 'bob',
+      peer: '',
+      auth: { token: { id, hash, needsSwitch }, sslPeerCertificate },
+    },
+    deadline: Number.POSITIVE_INFINITY,
+    isCancelled: () => false,
+  };
+  const received = decodeCall(Buffer.from(encodeCall(1, forwarded, undefined)), () => false);
+  return (await new ForwardedCalls(server.rpcs, server.gate).execute(received, undefined)).type;
+}
+
+it('checks the certificate of a forwarded call against the revocations of its own user', async () => {
+  await grants.token?.();
+  const certificate = new X509Certificate((await server.authority.client('proxy')).cert);
+  const revokeAll = (user: string) => {
+    const revocations = [{ serial: '', user, revokedMs: Date.now() + 60_000, expiresMs: 0 }];
+    apply({ trust: { revocations } });
+    return forwardWithToken(false, certificate.toLegacyObject());
+  };
+  expect([await revokeAll('bob'), await revokeAll('proxy')]).toEqual(['response', 'failure']);
+});
+
 it.each([
   [true, 'failure'],
   [false, 'response'],
@@ -235,16 +274,6 @@ it.each([
   'applies the token switch to a forwarded call if needsSwitch is %s',
   async (needsSwitch, type) => {
     (await grants['token switch']?.())?.withdraw();
-    const [{ id = '', hash = '' } = {}] = server.node.subjects.byName.get('bob')?.tokens ?? [];
-    const forwarded = {
-      method: kvService.get.path,
-      request: kvService.get.requestSerialize({ key }),
-      caller: { user: 'bob', peer: '', auth: { token: { id, hash, needsSwitch } } },
-      deadline: Number.POSITIVE_INFINITY,
-      isCancelled: () => false,
-    };
-    const received = decodeCall(Buffer.from(encodeCall(1, forwarded, undefined)), () => false);
-    const result = await new ForwardedCalls(server.rpcs, server.gate).execute(received, undefined);
-    expect(result.type).toBe(type);
+    expect(await forwardWithToken(needsSwitch)).toBe(type);
   },
 );

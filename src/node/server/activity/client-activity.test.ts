@@ -177,7 +177,7 @@ describe('lease holders', () => {
     const expiries = new Map<number, number>();
     const lease = (id: number | string) =>
       expiries.has(Number(id)) ? ({ expiresAtMs: expiries.get(Number(id)) } as never) : undefined;
-    return { expiries, holders: new LeaseHolders({ lease }) };
+    return { expiries, holders: new LeaseHolders({ read: () => ({ lease }) as never }) };
   }
 
   it('are unknown once another leader has renewed the lease', () => {

@@ -37,7 +37,7 @@ export interface Observation extends Disposable {
   next(): Promise<Measurement>;
 }
 
-type Node = Pick<LocalNode, 'id' | 'leader' | 'lease' | 'hasStore' | 'status' | 'pacer'>;
+type Node = Pick<LocalNode, 'id' | 'leader' | 'read' | 'hasStore' | 'status' | 'pacer'>;
 
 /**
  * Attributes a node's load to its clients. Requests and keys are counted by the node that executes them, and bytes and

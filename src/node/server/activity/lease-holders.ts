@@ -1,3 +1,4 @@
+import { internal } from '../access/actor.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Origin } from './origin.ts';
 
@@ -19,29 +20,30 @@ interface Holder {
  * each holder at its next renewal.
  */
 export class LeaseHolders {
-  readonly #node: Pick<LocalNode, 'lease'>;
+  readonly #node: Pick<LocalNode, 'read'>;
   readonly #holders = new Map<number, Holder>();
   #sweep = this.#holders.keys();
 
-  constructor(node: Pick<LocalNode, 'lease'>) {
+  constructor(node: Pick<LocalNode, 'read'>) {
     this.#node = node;
   }
 
   /** Call once the grant or renewal is applied. */
   note(leaseId: number, origin: Origin): void {
-    const expiresAtMs = this.#node.lease(leaseId)?.expiresAtMs;
+    const expiresAtMs = this.#node.read(internal).lease(leaseId)?.expiresAtMs;
     const hasRoom = this.#holders.size < limits.leasesMax || this.#holders.has(leaseId);
     if (expiresAtMs !== undefined && hasRoom) this.#holders.set(leaseId, { origin, expiresAtMs });
     for (let step = 0; step < limits.sweepSteps; step += 1) {
       const { value: id } = this.#sweep.next();
       if (id === undefined) this.#sweep = this.#holders.keys();
-      else if (this.#node.lease(id) === undefined) this.#holders.delete(id);
+      else if (this.#node.read(internal).lease(id) === undefined) this.#holders.delete(id);
     }
   }
 
   of(leaseId: number): Origin | undefined {
     const holder = this.#holders.get(leaseId);
-    const isCurrent = holder && this.#node.lease(leaseId)?.expiresAtMs === holder.expiresAtMs;
+    const isCurrent =
+      holder && this.#node.read(internal).lease(leaseId)?.expiresAtMs === holder.expiresAtMs;
     return isCurrent ? holder.origin : undefined;
   }
 

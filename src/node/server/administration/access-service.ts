@@ -41,7 +41,7 @@ export function accessRpcs(
     unary({
       method: accessService.whoAmI,
       requires: { type: 'authenticated' },
-      handle: (_, { user, identity }) => {
+      handle: (_, { caller: { user, auth } }) => {
         users?.check(user);
         const { policy } = policySource;
         return {
@@ -49,7 +49,7 @@ export function accessRpcs(
           roles: policy.rolesOf(user),
           rules: policyLinesFor(policy, user),
           nodeId: node.id,
-          tokenId: identity.auth.token?.id ?? '',
+          tokenId: auth.token?.id ?? '',
           takesTokens: users?.acceptsTokens ?? false,
           hasClientAuth: users?.tokenSetting !== undefined,
         };

@@ -12,12 +12,13 @@ import {
   withSubjectChange,
 } from '../../kv/subjects.ts';
 import type { TrustChange } from '../../kv/trust.ts';
+import type { Actor } from '../access/actor.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
 import { checkNotDiverged } from '../errors.ts';
 import { isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
-import { type LocalNode, usableClusterVersion } from '../local-node.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
+import { type LocalNode, propose, usableClusterVersion } from '../local-node.ts';
 import { waitUntilEnforced } from './propagation.ts';
 import type { AccessState } from './subject-changes.ts';
 
@@ -57,10 +58,15 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
     return usableClusterVersion(this.#node) >= clusterVersions.trust;
   }
 
-  async readState(): Promise<AccessState> {
+  async readState(actor: Actor): Promise<AccessState> {
     await this.#node.readBarrier();
+    actor.reauthorize();
     checkNotDiverged(this.#node);
-    return { subjects: this.#node.subjects, policy: this.users.policy, timeMs: unixTimeMs() };
+    return {
+      subjects: this.#node.summary.subjects,
+      policy: this.users.policy,
+      timeMs: unixTimeMs(),
+    };
   }
 
   /** Commits a change for a caller, and waits until the other members enforce it. */
@@ -68,7 +74,7 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
     call: ServedCall,
     decide: (state: AccessState) => Result,
   ): Promise<Result & { readonly warnings: string[] }> {
-    const result = await this.commit((state) => {
+    const result = await this.commit(call.caller, (state) => {
       if (call.cancelled)
         throw new MokvError(
           'DEADLINE_EXCEEDED',
@@ -78,30 +84,29 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
       if (decision.subject !== undefined)
         this.#checkResult(
           withSubjectChange(state.subjects, this.#toChange(state, decision)),
-          call.user,
+          call.caller.user,
         );
       return decision;
-    }, call);
+    });
     const change = { trust: result.trust, policy: this.users.policy, call };
     return { ...result, warnings: await waitUntilEnforced(this.#node, this.#leaderCalls, change) };
   }
 
   /**
    * Computes a change from the current state and commits it. The log entry holds only the result and the version of the
-   * state that it was computed from. `call` is omitted for the node's own changes.
+   * state that it was computed from.
    */
   async commit<Result extends Decision>(
+    actor: Actor,
     decide: (state: AccessState) => Result,
-    call?: Pick<ServedCall, 'reauthorize'>,
   ): Promise<Result> {
     const node = this.#node;
     if (!isLeader(node)) throw notLeaderError(node.leader);
     return await this.#runSerially(async () => {
-      const state = await this.readState();
-      call?.reauthorize();
+      const state = await this.readState(actor);
       const decision = decide(state);
       if (decision.subject === undefined && decision.trust === undefined) return decision;
-      const outcome = await node.propose({
+      const outcome = await propose(node, actor, {
         type: 'setSubject',
         ...this.#toChange(state, decision),
       });

@@ -19,7 +19,7 @@ export function clientsRpc({ node, activity, authorization }: ClientsOptions): R
     method: { ...clusterService.clients, responseSerialize: (report: Buffer) => report },
     isEndless: true,
     requires: { type: 'cluster', actions: ['observe', 'admin'] },
-    handle: async (_, stream, { user }) => {
+    handle: async (_, stream, { caller: { user } }) => {
       using observation = activity.observe();
       let measured: Measurement | undefined = await activity.snapshot();
       while (measured !== undefined) {

@@ -19,9 +19,12 @@ import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
+import type { Actor } from '../access/actor.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
 import { hideRules } from './hide-key-names.ts';
 
@@ -78,7 +81,7 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
       requires: { type: 'cluster', actions: ['observe', 'admin'] },
       handle: async (request, call) =>
         (await relayedStatus(options, request, call).catch(ignoreMokvError)) ??
-        statusResponse(options, performance.now() - startedMs, call.user),
+        statusResponse(options, performance.now() - startedMs, call.caller.user),
     }),
     ...membershipRpcs(options),
   ];
@@ -88,10 +91,10 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
 async function relayedStatus(
   { node, leaderCalls }: ClusterServiceOptions,
   { ofLeader, ofMember }: mokv.v1.StatusRequest,
-  { identity }: ServedCall,
+  { caller }: ServedCall,
 ): Promise<mokv.v1.IStatusResponse | undefined> {
   if (leaderCalls === undefined) return undefined;
-  const call = { identity, clientRetries: true };
+  const call = { caller, clientRetries: true };
   if (ofMember && ofMember !== node.id) {
     if (!isLeader(node)) return callLeader(leaderCalls, clusterService.status, { ofMember }, call);
     const member = node.status().raft.configuration.servers.find(({ id }) => id === ofMember);
@@ -106,14 +109,14 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   const memberRpc = (
     method: typeof clusterService.promoteMember,
-    change: (id: string) => Promise<unknown>,
+    change: (caller: Caller, id: string) => Promise<unknown>,
   ) =>
     unary({
       method,
       onLeader: true,
       requires,
       audit: { type: 'admin', objectOf: ({ id }) => ({ member: id }) },
-      handle: ({ id }) => change(id).then(() => ({})),
+      handle: ({ id }, { caller }) => change(caller, id).then(() => ({})),
     });
   return [
     unary({
@@ -124,14 +127,14 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         type: 'admin',
         objectOf: ({ id, addr, nonVoter }) => ({ member: id, address: addr, non_voter: nonVoter }),
       },
-      handle: async ({ id, addr, nonVoter, waitMs }) => {
-        await membership.add({ id, address: addr, nonVoter }, waitMs || undefined);
+      handle: async ({ id, addr, nonVoter, waitMs }, { caller }) => {
+        await membership.add(caller, { id, address: addr, nonVoter }, waitMs || undefined);
         return {};
       },
     }),
-    memberRpc(clusterService.promoteMember, (id) => membership.promote(id)),
-    memberRpc(clusterService.demoteMember, (id) => membership.demote(id)),
-    memberRpc(clusterService.removeMember, (id) => membership.remove(id, true)),
+    memberRpc(clusterService.promoteMember, (caller, id) => membership.promote(caller, id)),
+    memberRpc(clusterService.demoteMember, (caller, id) => membership.demote(caller, id)),
+    memberRpc(clusterService.removeMember, (caller, id) => membership.remove(caller, id, true)),
     unary({
       method: clusterService.transferLeadership,
       onLeader: true,
@@ -140,8 +143,8 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         type: 'admin',
         objectOf: ({ targetId }) => (targetId ? { member: targetId } : {}),
       },
-      handle: async ({ targetId }, { user }) => ({
-        leaderId: await transferLeadership({ membership, journal }, targetId || undefined, user),
+      handle: async ({ targetId }, { caller }) => ({
+        leaderId: await transferLeadership({ membership, journal }, targetId || undefined, caller),
       }),
     }),
     unary({
@@ -149,8 +152,8 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
       onLeader: true,
       requires,
       audit: { type: 'admin' },
-      handle: async () => {
-        await membership.stepDown();
+      handle: async (_, { caller }) => {
+        await membership.stepDown(caller);
         return {};
       },
     }),
@@ -161,17 +164,18 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
 export async function transferLeadership(
   { membership, journal }: Pick<ClusterServiceOptions, 'membership' | 'journal'>,
   target: string | undefined,
-  user: string,
+  caller: Caller,
 ): Promise<string> {
-  const leaderId = await membership.transferLeadership(target, true);
-  journal.record({ code: 'transferred', node: leaderId, actor: user });
+  const leaderId = await membership.transferLeadership(caller, target, true);
+  journal.record({ code: 'transferred', node: leaderId, actor: caller.user });
   return leaderId;
 }
 
 function accessRulesFor({ authorization, node }: ClusterServiceOptions, user: string) {
   const { refusal = '', ...rules } = authorization.activeRules;
   const isHidden =
-    refusal !== '' && !authorization.policy.with(node.subjects.byName).allowsCluster(user, 'admin');
+    refusal !== '' &&
+    !authorization.policy.with(node.summary.subjects.byName).allowsCluster(user, 'admin');
   return { ...rules, refusal: isHidden ? hideRules(refusal) : refusal };
 }
 
@@ -202,7 +206,8 @@ function statusResponse(
       clientAddr: node.clientAddressOf(server),
       state: raft.role === 'leader' ? memberState(raft, server.id) : null,
       awaitsPromotion:
-        (server.suffrage !== 'voter' && node.subjects.trust.pendingVoters.includes(server.id)) ||
+        (server.suffrage !== 'voter' &&
+          node.summary.subjects.trust.pendingVoters.includes(server.id)) ||
         null,
     })),
     revision,
@@ -230,7 +235,7 @@ function statusResponse(
     drained: readiness.isDrained,
     rssBytes: process.memoryUsage.rss(),
     storeBytesMax: node.quota.bytesMax,
-    compactedRevision: node.history.compactedRevision,
+    compactedRevision: node.summary.history.compactedRevision,
     operationsPerSecond: countOperations(statistics.last(1)),
     clusterId: raft.cluster?.id ?? '',
     clusterVersion: raft.cluster?.version ?? clusterVersions.first,
@@ -316,8 +321,8 @@ export function administrationRpcs(administration: NodeAdministration): Rpc[] {
       method: clusterService.drain,
       requires,
       audit: { type: 'admin', objectOf: ({ drained }) => ({ drained }) },
-      handle: async ({ drained }) => {
-        await administration.drain(drained);
+      handle: async ({ drained }, { caller }) => {
+        await administration.drain(caller, drained);
         return {};
       },
     }),
@@ -329,7 +334,7 @@ export interface NodeAdministration {
   /**
    * Drains or undrains the node. A drained node reports not ready, and leads only if no better voter is available.
    */
-  drain(drained: boolean): Promise<void>;
+  drain(actor: Actor, drained: boolean): Promise<void>;
   /** Takes a snapshot and compacts the log. Resolves with the snapshot's last included index. */
   compact(): Promise<number>;
   /** Reloads certificates and access control files. On failure, rejects with CONFIG and keeps the previous ones. */
@@ -352,7 +357,7 @@ export interface NodeFacts {
 /**
  * Membership changes, implemented in membership/member-changes.ts. Each method resolves once the change is committed.
  * All reject with NOT_LEADER if this node is not the leader, INVALID_ARGUMENT for bad arguments, and OUTCOME_UNKNOWN if
- * leadership is lost in the meantime.
+ * leadership is lost in the meantime. The actor is reauthorized while a change waits, and when it is proposed.
  */
 export interface ClusterMembership {
   /**
@@ -360,24 +365,24 @@ export interface ClusterMembership {
    * member, updates the address and keeps its progress. Rejects with DEADLINE_EXCEEDED if catching up takes too long,
    * in which case the node votes later. `waitMs` shortens the wait for an unreachable node.
    */
-  add(member: NewMember, waitMs?: number): Promise<void>;
-  promote(id: string): Promise<void>;
+  add(actor: Actor, member: NewMember, waitMs?: number): Promise<void>;
+  promote(actor: Actor, id: string): Promise<void>;
   /**
    * Makes a voter a non-voter, or cancels a pending promotion. Rejects with CONDITION_FAILED if the remaining voters
    * could not form a quorum.
    */
-  demote(id: string): Promise<void>;
+  demote(actor: Actor, id: string): Promise<void>;
   /**
    * Removes a member. Fails in the same cases as `demote`. With `isExpulsion`, the node cannot rejoin until it is
    * explicitly added.
    */
-  remove(id: string, isExpulsion: boolean): Promise<void>;
+  remove(actor: Actor, id: string, isExpulsion: boolean): Promise<void>;
   /**
    * Resolves with the new leader's ID. The default target is the best voter (raft/ranking.ts). After a manual transfer,
    * priorities do not move the leadership until the next election.
    */
-  transferLeadership(target: string | undefined, isManual?: boolean): Promise<string>;
-  stepDown(): Promise<void>;
+  transferLeadership(actor: Actor, target: string | undefined, isManual?: boolean): Promise<string>;
+  stepDown(actor: Actor): Promise<void>;
   /**
    * Whether the cluster would stay available if these nodes stopped, based on the leader's current view.
    * @throws NOT_FOUND

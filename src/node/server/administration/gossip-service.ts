@@ -6,7 +6,8 @@ import { sha256Of } from '../../../shared/sha256.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 
 const limits = {
   /** Maximum number of addresses per Join request. */
@@ -107,12 +108,12 @@ function mutatingRpcs(gossip: GossipOperations, keyChanges: KeyChanges): Rpc[] {
       handle: async ({ operation, key }, call) => {
         const known = checkKeys(operation, key);
         const send = () => {
-          call.reauthorize();
+          call.caller.reauthorize();
           return gossip.keys(known, key);
         };
         if (known !== 'list') return keyChanges.run({ operation: known, key, call, send });
         const answers = await send();
-        call.reauthorize();
+        call.caller.reauthorize();
         return { answers, shared: keyChanges.areShared() };
       },
     }),
@@ -250,7 +251,7 @@ export interface KeyChanges {
 export interface KeyChange {
   readonly operation: Exclude<PoolKeyOperation, 'list'>;
   readonly key: Uint8Array;
-  readonly call: Pick<ServedCall, 'identity' | 'deadline'>;
+  readonly call: Pick<ServedCall, 'caller' | 'deadline'>;
   /** Applies the change to the members in the pool. Safe to repeat. */
   send(): Promise<mokv.v1.IKeyAnswer[]>;
 }

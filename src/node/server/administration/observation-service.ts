@@ -9,6 +9,7 @@ import { type StoreView, treesOf } from '../../kv/store-state.ts';
 import type { Journal, JournalEvent } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -46,7 +47,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
       method: clusterService.events,
       isEndless: true,
       requires,
-      handle: (request, stream, { user }) => streamEvents(options, user, request, stream),
+      handle: (request, stream, { caller }) => streamEvents(options, caller.user, request, stream),
     }),
     serverStream({
       method: clusterService.stats,
@@ -57,7 +58,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
     unary({
       method: clusterService.hash,
       requires,
-      handle: (request) => hash(node, inspection, request),
+      handle: (request, { caller }) => hash(options, caller, request),
     }),
     unary({
       method: clusterService.raftLog,
@@ -67,7 +68,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
     unary({
       method: clusterService.nodeInfo,
       requires,
-      handle: ({ logLines }, { user }) => nodeInfo(options, user, logLines),
+      handle: ({ logLines }, { caller }) => nodeInfo(options, caller.user, logLines),
     }),
     unary({
       method: clusterService.okToStop,
@@ -118,12 +119,12 @@ function streamStatistics(
 }
 
 async function hash(
-  node: LocalNode,
-  inspection: LogInspection,
+  { node, inspection }: ObservationOptions,
+  caller: Caller,
   { index, contents }: mokv.v1.HashRequest,
 ): Promise<mokv.v1.IHashResponse> {
   if (index > 0) await inspection.whenApplied(index, limits.appliedMs);
-  const view = node.view();
+  const view = node.read(caller).view();
   const requestedIndex = index === 0 ? view.appliedIndex : index;
   const applied = index === 0 ? Number(view.appliedHash) : inspection.hashAt(index);
   if (applied === undefined) {

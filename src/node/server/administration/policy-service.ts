@@ -15,7 +15,8 @@ import {
 } from '../access/policy-file.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { AccessWriter } from './access-writer.ts';
 import { unmanagedWarning } from './propagation.ts';
 
@@ -90,16 +91,16 @@ async function setPolicy(
   // Otherwise, an earlier version could still overwrite this edit.
   if (!validateOnly) await shared.tryToCatchUp('policy');
   const { policy: before } = await authorization.files();
-  call.reauthorize();
+  call.caller.reauthorize();
   // A dry run that sets `expectedDigest` is the preflight check for a real update.
   const checkWritable = !validateOnly || expectedDigest !== '';
   const rules = { policy, model: model ?? undefined, checkWritable };
-  const compiled = await validate(options, rules, call.user);
+  const compiled = await validate(options, rules, call.caller.user);
   // A managed member may already have installed this policy from the log.
   const expected = [expectedDigest, ...(shared.status() ? [sha256Of(policy)] : [])];
   if (expectedDigest !== '') await checkDigest(authorization, expected);
-  if (!validateOnly) await authorization.replace(rules, call);
-  call.auditDetail = policyChange(before, policy);
+  if (!validateOnly) await authorization.replace(rules, call.caller);
+  call.record.auditDetail = policyChange(before, policy);
   return toResponse(options, rules, compiled);
 }
 
@@ -113,12 +114,15 @@ async function commitPolicy(
   await shared.tryToCatchUp('policy');
   const before = authorization.activeText;
   const rules = { policy, model: model ?? before.model };
-  const compiled = await validate(options, rules, call.user);
-  const contents = { ...rules, digest: compiled.digest, author: call.user };
+  const compiled = await validate(options, rules, call.caller.user);
+  const contents = { ...rules, digest: compiled.digest, author: call.caller.user };
   const { trust, warnings } = await writer.write(call, ({ subjects }) => ({
     trust: { policy: nextPolicy(subjects.trust.policy, contents) },
   }));
-  call.auditDetail = { version: trust.policy.version, ...policyChange(before.policy, policy) };
+  call.record.auditDetail = {
+    version: trust.policy.version,
+    ...policyChange(before.policy, policy),
+  };
   if (shared.status() === null) warnings.push(unmanagedWarning(node.id));
   return toResponse(options, rules, compiled, warnings);
 }

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { leaderStatus } from '../../../../test/support/raft/leader-status.ts';
+import { callerNamed } from '../../../../test/support/server/fake-ports.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -25,11 +26,12 @@ it.each<Row>([
   [
     'is stale, and still serves file users',
     policy,
-    { isCurrent: false },
+    { isCurrent: false, isStale: true },
     undefined,
     /n2 is unreachable/,
   ],
-  ['is stale, and rejects tokens', tokens, { isCurrent: false }, undefined],
+  ['is stale, and rejects tokens', tokens, { isCurrent: false, isStale: true }, undefined],
+  ['has not answered the new leader', tokens, { isCurrent: false, matchIndex: 0 }, undefined, late],
   ['returns no status, but has replicated the entry', tokens, {}, undefined],
   ['returns no status, and lacks the entry', tokens, { matchIndex: 8 }, undefined, late],
 ])('waits for a member that %s', async (_, ...[trust, peer, status, warning]) => {
@@ -41,7 +43,7 @@ it.each<Row>([
       status ? { type: 'response', response } : toFailureResult(new MokvError('UNAVAILABLE', 'no')),
   };
   const call = {
-    identity: { user: 'root', peer: '', auth: {} },
+    caller: callerNamed('root'),
     deadline: warning ? performance.now() : Number.POSITIVE_INFINITY,
   };
   const change = { trust, policy: allowAll().policy, call };
@@ -54,7 +56,7 @@ it('asks a member that does not answer once, and does not take that for a confir
   const node = { id: 'n1', electionTimeoutMs: 1000, status: () => ({ raft, appliedIndex: 9 }) };
   const execute = vi.fn(() => new Promise<never>(() => undefined));
   const call = {
-    identity: { user: 'root', peer: '', auth: {} },
+    caller: callerNamed('root'),
     deadline: performance.now() + 900,
   };
   const change = { trust: tokens, policy: allowAll().policy, call };

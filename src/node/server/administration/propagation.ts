@@ -8,7 +8,7 @@ import type { TrustChange } from '../../kv/trust.ts';
 import type { Leader } from '../../raft/output.ts';
 import type { Policy } from '../access/policy.ts';
 import { callLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
 
 const limits = {
@@ -25,7 +25,7 @@ const limits = {
 interface Change {
   readonly trust: TrustChange | undefined;
   readonly policy: Policy;
-  readonly call: Pick<ServedCall, 'identity' | 'deadline'>;
+  readonly call: Pick<ServedCall, 'caller' | 'deadline'>;
 }
 
 export function unmanagedWarning(id: string): string {
@@ -41,7 +41,7 @@ export async function waitUntilEnforced(
   leaderCalls: LeaderCalls,
   change: Change,
 ): Promise<string[]> {
-  const { identity, deadline } = change.call;
+  const { caller, deadline } = change.call;
   const { appliedIndex: index, raft } = node.status();
   const notifiedAtMs = performance.now() + limits.pollMs;
   const totalMs = scaleTimeout(limits.totalMs, node);
@@ -50,7 +50,7 @@ export async function waitUntilEnforced(
   const peerOf = ({ id }: Leader) => node.status().raft.peers.find((peer) => peer.id === id);
   const confirm = async (member: Leader): Promise<string[] | undefined> => {
     await pause(limits.pollMs);
-    const asked = callLeader(leaderCalls, clusterService.status, {}, { identity, member });
+    const asked = callLeader(leaderCalls, clusterService.status, {}, { caller, member });
     const status = await asked.catch(ignoreMokvError);
     if (status) return status.appliedIndex >= index ? appliedWarnings(status, change) : undefined;
     // The call fails if the member runs Go mökv, or rejects this user.
@@ -60,7 +60,7 @@ export async function waitUntilEnforced(
   const waitFor = async (member: Leader): Promise<string[]> => {
     let asking: Promise<string[] | undefined> | undefined;
     do {
-      if (peerOf(member)?.isCurrent === false) return laggingWarnings(member.id, change);
+      if (peerOf(member)?.isStale) return laggingWarnings(member.id, change);
       // One call at a time, however slow.
       asking ??= confirm(member).finally(() => {
         asking = undefined;

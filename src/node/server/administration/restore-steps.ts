@@ -4,9 +4,12 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { Command } from '../../kv/commands/command.ts';
 import { parseCommandMessage } from '../../kv/commands/command-message.ts';
 import { toCommandMessage } from '../../kv/commands/to-command-message.ts';
+import { dropStaged } from '../../kv/staged-restore.ts';
+import { type Actor, internal } from '../access/actor.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
-import type { LocalNode } from '../local-node.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
+import { type LocalNode, propose } from '../local-node.ts';
 
 /** Applies one restore command on the leader. The final command resolves with the store revision. */
 export type RestoreStep = (command: Command) => Promise<number>;
@@ -22,14 +25,14 @@ const stepMethod = method(
  * follower, it forwards each command to the leader on the caller's behalf.
  */
 export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreStep {
-  const { leaderCalls, identity, clientRetries } = call;
+  const { leaderCalls, caller, clientRetries } = call;
   return async (command) => {
-    // The earlier steps change nothing that a client can see.
-    if (command.type === 'finishRestore') call.reauthorize();
-    if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
+    // Staged keys are invisible to clients, and must be dropped even if the caller has lost access.
+    const actor = command === dropStaged ? internal : caller;
+    if (leaderCalls === undefined || isLeader(node)) return apply(node, actor, command);
     // Don't forward the call's deadline. If the restore times out, the cleanup command that discards the partially
     // restored keys must still reach the leader.
-    const options = { identity, clientRetries };
+    const options = { caller, clientRetries };
     const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
     return (await step).revision;
   };
@@ -47,12 +50,14 @@ export function restoreStepRpc(node: LocalNode): Rpc {
           ? { keys: finishRestore.keys ?? 0, ...(finishRestore.subjects && { with_users: true }) }
           : undefined,
     },
-    handle: async (message) => ({ revision: await apply(node, parseRestoreCommand(message)) }),
+    handle: async (message, { caller }) => ({
+      revision: await apply(node, caller, parseRestoreCommand(message)),
+    }),
   });
 }
 
-async function apply(node: LocalNode, command: Command): Promise<number> {
-  const outcome = await node.propose(command);
+async function apply(node: LocalNode, actor: Actor, command: Command): Promise<number> {
+  const outcome = await propose(node, actor, command);
   return outcome.type === 'restored' ? outcome.revision : 0;
 }
 

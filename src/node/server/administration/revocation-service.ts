@@ -8,7 +8,8 @@ import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { invalid } from '../errors.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
 import {
@@ -50,9 +51,9 @@ export function revocationRpcs(
       requires,
       awaitsLog: () => true,
       audit: { type: 'unaudited' },
-      handle: async () => {
+      handle: async (_, { caller }) => {
         if (writer === undefined) throw insecureModeError();
-        const { subjects, timeMs } = await writer.readState();
+        const { subjects, timeMs } = await writer.readState(caller);
         const active = [...subjects.trust.revocations.values()].filter(
           (one) => !hasExpired(one, timeMs),
         );
@@ -94,7 +95,7 @@ async function revoke(
   const users = [...new Set(revocations.flatMap(({ user }) => user || []))];
   const allOf = revocations.flatMap(({ serial, user }) => (serial ? [] : user));
   const skipped = results.filter(({ refusal }) => refusal).length;
-  call.auditDetail = {
+  call.record.auditDetail = {
     users,
     ...auditedRevocations(revocations),
     ...(allOf.length > 0 && { all_of: allOf }),
@@ -113,11 +114,11 @@ function decideTarget(
 ): { revocations: RevokedCertificate[]; refusal?: string; hint?: string } {
   try {
     const revocations = resolveTarget(context, target);
-    if (context.force || !revokesCaller(context.subjects, revocations, call.identity))
+    if (context.force || !revokesCaller(context.subjects, revocations, call.caller))
       return { revocations };
     throw new MokvError(
       'CONDITION_FAILED',
-      `this would revoke the certificate that you are using as "${call.user}"`,
+      `this would revoke the certificate that you are using as "${call.caller.user}"`,
       {
         hint: 'connect with another certificate, or add --force if you can replace this one; a managed node replaces its own root-client.pem',
       },
@@ -129,7 +130,7 @@ function decideTarget(
 }
 
 /** A lost laptop may hold more than certificates. */
-function remainingCredentials({ subjects }: LocalNode, user: string): string[] {
+function remainingCredentials({ summary: { subjects } }: LocalNode, user: string): string[] {
   const { tokens = [], passwordHash } = subjects.byName.get(user) ?? {};
   const { length } = tokens.filter(({ expiresMs }) => expiresMs === 0 || expiresMs > unixTimeMs());
   return [

@@ -7,6 +7,7 @@ import { canceled, distributing, rotationSteps } from '../../../shared/cluster/r
 import { MokvError } from '../../../shared/errors.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
+import type { Actor } from '../access/actor.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
@@ -24,7 +25,7 @@ export interface RotatingMember {
   readSigner(): Promise<X509Certificate>;
   report(): Promise<mokv.v1.IRotationStatus>;
   /** Applies the cluster's current step. Rejects unless the cluster is rotating to the CA `next`. */
-  install(next: X509Certificate, keyPem: string): Promise<void>;
+  install(actor: Actor, next: X509Certificate, keyPem: string): Promise<void>;
 }
 
 /**
@@ -51,15 +52,13 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
         if (writer === undefined) throw insecureModeError();
         if (!steps.includes(step)) throw invalid(`the step must be one of ${steps.join(', ')}`);
         const next = parseAuthority(certificate);
-        call.auditDetail = { ca: next.fingerprint256 };
+        call.record.auditDetail = { ca: next.fingerprint256 };
         const signer = await member.readSigner();
         const { clusterVersion } = writer;
         if (step === canceled && clusterVersion < clusterVersions.sharedState)
           throw clusterVersionError('canceling a CA rotation', writer.versionHolders);
-        const { canceledInvitations } = await writer.commit(
-          ({ subjects, timeMs }) =>
-            decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),
-          call,
+        const { canceledInvitations } = await writer.commit(call.caller, ({ subjects, timeMs }) =>
+          decideRotationStep(subjects.trust, { step, next, signer, clusterVersion, timeMs }),
         );
         return { canceledInvitations };
       },
@@ -70,9 +69,9 @@ export function rotationRpcs(member: RotatingMember, writer: AccessWriter | unde
       audit,
       handle: async ({ certificate, key }, call) => {
         const next = parseAuthority(certificate);
-        call.auditDetail = { ca: next.fingerprint256 };
+        call.record.auditDetail = { ca: next.fingerprint256 };
         if (key.length > limits.pemCharsMax) throw invalid('the key is too long');
-        await member.install(next, key);
+        await member.install(call.caller, next, key);
         return {};
       },
     }),

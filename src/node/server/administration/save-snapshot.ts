@@ -7,6 +7,7 @@ import { version } from '../../../shared/version.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import type { Caller } from '../access/caller.ts';
 import { BackupData } from '../backup-data.ts';
 import { checkNotDiverged } from '../errors.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -17,13 +18,15 @@ export async function saveSnapshot(
   node: LocalNode,
   { kept }: mokv.v1.ISaveSnapshotRequest,
   stream: ResponseStream<mokv.v1.ISnapshotPart>,
+  caller: Caller,
 ): Promise<void> {
   await node.readBarrier();
   checkNotDiverged(node);
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: unixTimeMs() };
   const slices = node.pacer.slices('bulk');
-  const view = kept ? node.view() : { ...node.view(), retention: new Retention() };
+  const store = node.read(caller);
+  const view = kept ? store.view() : { ...store.view(), retention: new Retention() };
   using data = new BackupData(node, view, stream.reader);
   for await (const part of snapshotParts(view, source, data)) {
     if (stream.cancelled) return;

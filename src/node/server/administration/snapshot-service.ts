@@ -17,7 +17,8 @@ import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { StoreSize } from '../../runtime/memory/store-quota.ts';
 import type { Slices } from '../../runtime/pacer/pacer.ts';
-import { clientStream, type Rpc, type ServedCall, serverStream } from '../grpc/rpc.ts';
+import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import { type LocalNode, usableClusterVersion } from '../local-node.ts';
 import {
   accessToRestore,
@@ -47,7 +48,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       method: clusterService.saveSnapshot,
       requires,
       audit: { type: 'admin' },
-      handle: (request, stream) => saveSnapshot(node, request, stream),
+      handle: (request, stream, { caller }) => saveSnapshot(node, request, stream, caller),
     }),
     clientStream({
       method: clusterService.restoreSnapshot,
@@ -58,10 +59,15 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
         const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
 
-        call.auditDetail = { ...call.auditDetail, keys: keys ?? 0 };
+        call.record.auditDetail = { ...call.record.auditDetail, keys: keys ?? 0 };
         if (!restore.isDryRun) {
           const code = restore.withUsers ? 'restored-with-users' : 'restored';
-          journal.record({ code, keys: keys ?? 0, revision: revision ?? 0, actor: call.user });
+          journal.record({
+            code,
+            keys: keys ?? 0,
+            revision: revision ?? 0,
+            actor: call.caller.user,
+          });
         }
         return restored;
       },
@@ -135,7 +141,10 @@ class Restore {
       throw malformedSnapshotError('the stream ended before the digest');
     const backup = this.#backup.finish(this.#expectedDigest);
     // A cluster that restores its own backup is not its own successor.
-    const clusterId = backup.clusterId === this.#node.view().cluster?.id ? '' : backup.clusterId;
+    const clusterId =
+      backup.clusterId === this.#node.read(this.#call.caller).view().cluster?.id
+        ? ''
+        : backup.clusterId;
     const { keys: keysBefore, revision, raft } = this.#node.status();
     const source = { ...backup, clusterId };
     const access = accessToRestore(source, this.withUsers, this.#version, raft.versionHolders);
@@ -154,7 +163,7 @@ class Restore {
     this.withUsers = withUsers;
     this.#discardsStore = discardExisting ?? false;
     // Set this first so that failed restores are audited with these details too.
-    this.#call.auditDetail = {
+    this.#call.record.auditDetail = {
       ...(dryRun && { dry_run: true }),
       ...(withUsers && { with_users: true }),
       ...(discardExisting && { discard_existing: true }),
@@ -200,7 +209,7 @@ class Restore {
    * Undefined if no jump is needed, because the backup is from this cluster's own history.
    */
   #targetRevision(backup: BackupSummary): number | undefined {
-    const { cluster, revision } = this.#node.view();
+    const { cluster, revision } = this.#node.read(this.#call.caller).view();
     if (backup.clusterId === cluster?.id && backup.revision <= revision) return undefined;
     return unusedRevision(Math.max(backup.revision, revision), unixTimeMs());
   }
@@ -213,7 +222,7 @@ class Restore {
     const { keys, leases, kept } = backup;
     const revision = this.#targetRevision(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
-    const { subjects } = this.#node;
+    const { subjects } = this.#node.summary;
     const finish = {
       restoreId: this.#id,
       keys,

@@ -9,6 +9,7 @@ import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
 import type { Subject, Token } from '../../kv/subjects.ts';
 import type { Journal } from '../../observability/journal.ts';
+import type { Caller } from '../access/caller.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
 import { fileLinesOf } from '../access/policy-explanation.ts';
 import { clusterObject, lintRule, listedRules } from '../access/policy-file.ts';
@@ -17,7 +18,8 @@ import { isTokenId, newToken } from '../access/users/secrets.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
 import { isLeader } from '../grpc/leader-calls.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { AccessWriter } from './access-writer.ts';
 import {
@@ -67,7 +69,7 @@ export function subjectRpcs(
       requires,
       awaitsLog: () => true,
       audit: { type: 'unaudited' },
-      handle: () => requireService().list(),
+      handle: (_, { caller }) => requireService().list(caller),
     }),
     unary({
       ...change,
@@ -143,8 +145,8 @@ class SubjectService {
     this.#writer = writer;
   }
 
-  async list(): Promise<mokv.v1.IListSubjectsResponse> {
-    const { byName } = (await this.#writer.readState()).subjects;
+  async list(caller: Caller): Promise<mokv.v1.IListSubjectsResponse> {
+    const { byName } = (await this.#writer.readState(caller)).subjects;
     const sorted = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     return { subjects: sorted.map((subject) => this.#toMessage(subject)) };
   }
@@ -158,7 +160,7 @@ class SubjectService {
       throw invalid(`the password exceeds the limit of ${limits.passwordBytesMax} bytes`);
     }
     const hash = password && (await this.#users.passwords.newHash(password, call));
-    const { subject, warnings } = await this.#writer.write(call, (state) => {
+    const { subject, warnings, notes } = await this.#writer.write(call, (state) => {
       const changed = applySubjectChange(state, request);
       const mayHaveNamesake = request.add && !request.isRole && this.#writer.supportsTrust;
       return {
@@ -166,10 +168,13 @@ class SubjectService {
         trust: mayHaveNamesake
           ? revokeNamesake(state.subjects, changed.name, this.#journal)
           : undefined,
+        notes: request.grant.flatMap((rule) => this.#ruleWarnings(call.caller, changed.name, rule)),
       };
     });
-    warnings.push(...request.grant.flatMap((rule) => this.#ruleWarnings(subject.name, rule)));
-    warnings.push(...oldIssuerWarnings(this.#node.subjects.trust, request.certificate?.issuer));
+    warnings.push(...notes);
+    warnings.push(
+      ...oldIssuerWarnings(this.#node.summary.subjects.trust, request.certificate?.issuer),
+    );
     if (password) warnings.push(...this.#tokenAuthWarnings());
     if (password && password.length < limits.passwordCharsMin) {
       warnings.push(
@@ -188,7 +193,7 @@ class SubjectService {
     const { pem, record } = await signForUser(signer, request);
     const change = new mokv.v1.ChangeSubjectRequest({ ...request.change, certificate: record });
     const response = await this.change(change, call);
-    call.auditDetail = { ...call.auditDetail, serial: record.serial };
+    call.record.auditDetail = { ...call.record.auditDetail, serial: record.serial };
     return { ...response, certificate: pem, ca: signer.caBundle() };
   }
 
@@ -211,15 +216,15 @@ class SubjectService {
       if (certificates === 'keep')
         return { ...removal, ...planInvitationRemoval(state, removed.name) };
       const revocations = userRevocations(state, removed.name);
-      if (revokesCaller(state.subjects, revocations, call.identity)) {
+      if (revokesCaller(state.subjects, revocations, call.caller)) {
         // The writer accepts this only from an administrator in the policy file, who may be the last one.
-        const note = `the certificates of "${call.user}" were not revoked, because you are using one of them; to revoke them, run 'mokv cert revoke --user ${call.user} --force'`;
+        const note = `the certificates of "${call.caller.user}" were not revoked, because you are using one of them; to revoke them, run 'mokv cert revoke --user ${call.caller.user} --force'`;
         return { ...removal, notes: [note], isSelf: true };
       }
       return { ...removal, ...planRevocations(state, revocations) };
     });
     const revoked = trust?.revocations ?? [];
-    call.auditDetail = auditedRevocations(revoked);
+    call.record.auditDetail = auditedRevocations(revoked);
     return {
       subject: this.#toMessage(subject),
       warnings: [...notes, ...warnings],
@@ -241,7 +246,7 @@ class SubjectService {
     const { id, secret, hash } = newToken();
     const createdMs = unixTimeMs();
     const token = { id, hash, note, createdMs, expiresMs: ttlMs && createdMs + ttlMs };
-    call.auditDetail = { token: id };
+    call.record.auditDetail = { token: id };
     const { warnings } = await this.#writer.write(call, (state) => {
       const owner = requireSubject(state, { name: user, isRole: false });
       return {
@@ -276,7 +281,7 @@ class SubjectService {
       }
       throw new MokvError('NOT_FOUND', `token ${id} not found`, { hint });
     });
-    call.auditDetail = { user: subject.name };
+    call.record.auditDetail = { user: subject.name };
     return { token: toTokenMessage(subject.name, revoked), warnings: [...notes, ...warnings] };
   }
 
@@ -289,10 +294,10 @@ class SubjectService {
     };
   }
 
-  #ruleWarnings(name: string, rule: mokv.v1.IAccessRule): string[] {
+  #ruleWarnings(caller: Caller, name: string, rule: mokv.v1.IAccessRule): string[] {
     const object = rule.object ?? '';
     const { start, end } = resolveRangeSpec({ prefix: `${object}/` });
-    const view = this.#node.view();
+    const view = this.#node.read(caller).view();
     const isFolder =
       object !== clusterObject && !view.get(byteStringOfText(object)) && view.count(start, end) > 0;
     if (!isFolder) return lintRule(['p', name, object]);

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { AccessWriter } from './access-writer.ts';
 
 /** Sets whether the nodes without a `client-auth` setting accept tokens and passwords. */
@@ -11,12 +11,12 @@ export async function setTokenAuth(
 ): Promise<mokv.v1.ISetTokenAuthResponse> {
   const { warnings } = await writer.write(call, ({ subjects }) => {
     if (subjects.trust.acceptsTokens === enabled) return {};
-    if (!enabled && !force && call.identity.auth.token !== undefined) {
+    if (!enabled && !force && call.caller.auth.token !== undefined) {
       throw new MokvError(
         'CONDITION_FAILED',
-        `disabling tokens would lock out the current user "${call.user}", who is using one`,
+        `disabling tokens would lock out the current user "${call.caller.user}", who is using one`,
         {
-          hint: `switch to a certificate ('mokv user issue ${call.user} --credential certificate --out FILE'), or pass --force`,
+          hint: `switch to a certificate ('mokv user issue ${call.caller.user} --credential certificate --out FILE'), or pass --force`,
         },
       );
     }

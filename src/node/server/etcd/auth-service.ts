@@ -1,6 +1,6 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { type Rpc, unary } from '../grpc/rpc.ts';
+import { publicUnary, type Rpc, unary } from '../grpc/rpc.ts';
 import { etcdError } from './errors.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -49,7 +49,7 @@ export const authMethods = {
 export function authRpcs({ member, users }: EtcdContext): Rpc[] {
   const requires = { type: 'public' } as const;
   return [
-    unary({
+    publicUnary({
       method: authMethods.status,
       requires,
       handle: () => ({
@@ -58,7 +58,7 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         authRevision: 1,
       }),
     }),
-    unary({
+    publicUnary({
       method: authMethods.authenticate,
       requires,
       handle: async (request, call) => {
@@ -69,7 +69,7 @@ export function authRpcs({ member, users }: EtcdContext): Rpc[] {
         call.trackLogin(login);
         const token = await login;
         if (token === undefined) throw users.loginError(request.name);
-        call.auditAuthentication(request.name, { user: request.name });
+        call.record.auditAuthentication(request.name, { user: request.name });
         return { header: member.header(), token };
       },
     }),

@@ -2,7 +2,8 @@ import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RaftStatus } from '../../raft/status.ts';
 import type { ClusterMembership } from '../administration/cluster-service.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
 import { etcdError } from './errors.ts';
 import { type EtcdContext, memberIdOf } from './member.ts';
@@ -58,7 +59,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.remove,
       handle: async ({ ID }, call) => {
-        await membership.remove(resolveTarget(node, ID, call).id, true);
+        await membership.remove(call.caller, resolveTarget(node, ID, call).id, true);
         return memberList(context);
       },
     }),
@@ -68,9 +69,9 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       handle: async ({ ID, peerURLs }, call) => {
         const { id, suffrage } = resolveTarget(node, ID, call);
         const { address } = parsePeerUrls(peerURLs);
-        call.auditDetail = { member: id, address };
+        call.record.auditDetail = { member: id, address };
         checkAddressUnused(node, address, id);
-        await membership.add({ id, address, nonVoter: suffrage !== 'voter' });
+        await membership.add(call.caller, { id, address, nonVoter: suffrage !== 'voter' });
         return memberList(context);
       },
     }),
@@ -82,7 +83,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
         if (suffrage === 'voter') {
           throw etcdError('CONDITION_FAILED', 'can only promote a learner member');
         }
-        await membership.promote(id);
+        await membership.promote(call.caller, id);
         return memberList(context);
       },
     }),
@@ -120,7 +121,7 @@ async function add(
 ): Promise<pb.IMemberAddResponse> {
   const { node, membership, scheme } = context;
   const { id, address } = parsePeerUrls(peerURLs);
-  call.auditDetail = { member: id, address, non_voter: nonVoter };
+  call.record.auditDetail = { member: id, address, non_voter: nonVoter };
   checkAddressUnused(node, address);
   if (id === '') {
     throw new MokvError(
@@ -134,7 +135,7 @@ async function add(
   if (findServerByMemberId(node, memberIdOf(id)) !== undefined) {
     throw etcdError('CONDITION_FAILED', 'member ID already exist');
   }
-  await membership.add({ id, address, nonVoter });
+  await membership.add(call.caller, { id, address, nonVoter });
   const list = memberList(context);
   return { ...list, member: list.members.find(({ name }) => name === id) ?? null };
 }
@@ -143,7 +144,7 @@ async function add(
 function resolveTarget(node: LocalNode, memberId: bigint, call: ServedCall): Server {
   const server = findServerByMemberId(node, memberId);
   if (server === undefined) throw etcdError('NOT_FOUND', 'member not found');
-  call.auditDetail = { member: server.id };
+  call.record.auditDetail = { member: server.id };
   return server;
 }
 

@@ -11,7 +11,8 @@ import { pacing } from '../../runtime/pacer/pacer.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import { throwResponseLost } from '../memory/call-memory.ts';
 import { commandFor } from '../store/sessions.ts';
 import { onlyKeyOf } from '../store/store-reads.ts';
@@ -94,7 +95,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
         if (set.returnPrevious || !member.isReady)
           return respond(context, call, { requestPut }, set);
         // The response is only a header, so it needs neither a memory reservation nor time slices.
-        return store.write(call, commandFor(call.user, undefined, set)).then((outcome) => ({
+        return store.write(call, commandFor(call.caller.user, undefined, set)).then((outcome) => ({
           header: member.header(expectEtcdOutcome(outcome, 'set').revision),
         }));
       },
@@ -129,7 +130,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
         const outcome: CommandOutcome =
           revision < 0
             ? { type: 'noRevision', why: 'compacted' }
-            : await store.compact(call, clampToSafeInteger(revision));
+            : await store.compact(call.caller, clampToSafeInteger(revision));
         return { header: member.header(expectEtcdOutcome(outcome, 'done').revision) };
       },
     }),
@@ -164,7 +165,8 @@ async function streamRange(
   request: pb.RangeRequest,
   stream: ResponseStream<Buffer>,
 ): Promise<void> {
-  const result = await execute(context, call, { requestRange: request }, toRangeRead(request));
+  const range = toRangeRead(request);
+  const result = await execute(context, call, { requestRange: request }, range);
   invariant(result.type === 'range', 'expected a range result');
   const found = result.entries();
   using _view = context.node.views.read([found], stream.reader);
@@ -174,7 +176,7 @@ async function streamRange(
   const selected = async (): Promise<Selection> => {
     using sorting = new ResponseMemory(call);
     return await select(request, found, slices, (held, bytes) => {
-      if (held > limits.smallRangeKeysMax) slot ??= context.store.lists.take(call.user);
+      if (held > limits.smallRangeKeysMax) slot ??= context.store.lists.take(call.caller.user);
       return sorting.expect(bytes);
     });
   };
@@ -184,6 +186,7 @@ async function streamRange(
   do {
     const next = partAt(entries, sent, request);
     await stream.waitForCapacity(next.bytes);
+    context.store.admit(call, range);
     sent += next.part.length;
     // Send the header, `more` and `count` in the same message as the last keys. Kubernetes stops reading once it has
     // the requested number of keys, so it would miss a separate final message.
@@ -212,7 +215,7 @@ async function execute(
     await store.prepare(call, operation, () => member.ready(call));
   if (query === undefined) {
     invariant(operation.type !== 'range', 'a range must be executed as a query');
-    const outcome = await store.write(call, commandFor(call.user, undefined, operation));
+    const outcome = await store.write(call, commandFor(call.caller.user, undefined, operation));
     return expectEtcdOutcome(outcome, operation.type);
   }
   const consistency = mayBeStale

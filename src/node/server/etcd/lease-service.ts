@@ -6,7 +6,8 @@ import { bytesOf } from '../../../shared/keys/byte-string.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
 import { callLeader, withRetry } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { bidiStream, type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { bidiStream, type Rpc, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import { leaseNotFound } from '../store/outcomes.ts';
 import { revocation } from '../store/store-leases.ts';
 import { etcdError, expectEtcdOutcome } from './errors.ts';
@@ -89,7 +90,7 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
       isIdempotent: true,
       handle: async (_, call) => {
         await member.ready(call);
-        const leases = await store.leases.list(call);
+        const leases = await store.leases.list(call.caller);
         leases.sort((one, other) => one.expiresAtMs - other.expiresAtMs);
         return {
           header: member.header(),
@@ -115,7 +116,7 @@ async function grant(
       ? { leaseId: randomId(), leaseAlias: chosen }
       : { leaseId: chosen || randomId() };
   const { revision } = expectEtcdOutcome(
-    await store.leases.grant(call, { ttlMs: TTL * 1000, ...name }),
+    await store.leases.grant(call.caller, { ttlMs: TTL * 1000, ...name }),
     'lease',
   );
   return { header: member.header(revision), ID: wideLeaseId(name), TTL };
@@ -138,8 +139,9 @@ async function find(
   await member.ready(call);
   const name = toLeaseIdOrAlias(id);
   // A lookup by alias always needs a read barrier, because the alias may have been reassigned to another lease.
-  if (typeof name === 'string' || node.lease(name) === undefined) await store.reads.barrier();
-  return node.lease(name);
+  if (typeof name === 'string' || node.read(call.caller).lease(name) === undefined)
+    await store.reads.barrier();
+  return node.read(call.caller).lease(name);
 }
 
 async function timeToLive(
@@ -148,12 +150,12 @@ async function timeToLive(
   { ID, keys }: pb.LeaseTimeToLiveRequest,
 ): Promise<pb.ILeaseTimeToLiveResponse> {
   await member.ready(call);
-  const lease = await leases.find(call, toLeaseIdOrAlias(ID));
+  const lease = await leases.find(call.caller, toLeaseIdOrAlias(ID));
   const header = member.header();
   if (lease === undefined) return { header, ID, TTL: -1 };
   // Subtract 1 ms from the remaining TTL, because the current millisecond has partly elapsed.
   const leftMs = leases.remainingMs(lease) - 1;
-  const attached = keys ? await leases.keysOf(call, lease) : [];
+  const attached = keys ? await leases.keysOf(call.caller, lease) : [];
   return {
     header,
     ID,
@@ -172,7 +174,7 @@ async function keepAlive(
 ): Promise<void> {
   const ended = Promise.withResolvers<void>();
   const renewals = new SharedRenewals(
-    { renew: (id) => renew(context, call, id), lookUp: (id) => grantedTtl(context, id) },
+    { renew: (id) => renew(context, call, id), lookUp: (id) => grantedTtl(context, call, id) },
     context.node.pacer.now,
   );
   const respondToAll = async (): Promise<void> => {
@@ -220,9 +222,13 @@ async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promis
   }
 }
 
-async function grantedTtl({ node, store }: EtcdContext, id: bigint): Promise<number> {
+async function grantedTtl(
+  { node, store }: EtcdContext,
+  call: ServedCall,
+  id: bigint,
+): Promise<number> {
   await store.reads.barrier();
-  return toSeconds(node.lease(toLeaseIdOrAlias(id))?.ttlMs ?? 0);
+  return toSeconds(node.read(call.caller).lease(toLeaseIdOrAlias(id))?.ttlMs ?? 0);
 }
 
 function toSeconds(ms: number): number {

@@ -11,7 +11,8 @@ import { type KeyRange, rangeOfKey, rangeOfPrefix } from '../../kv/key-range.ts'
 import { usesKeys } from '../grpc/call-audit.ts';
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import { concurrencyError, isCompacted } from './errors.ts';
 import { kvMethods } from './kv-service.ts';
 import { leaseMethods } from './lease-service.ts';
@@ -70,7 +71,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
   let contenders = 0;
   const contenderFor = (call: ServedCall): Contender => {
     contenders += 1;
-    const lane = `${contenders % limits.transactionsMax} ${call.user}`;
+    const lane = `${contenders % limits.transactionsMax} ${call.caller.user}`;
     return new Contender(context, call, (work) => queue(work, lane));
   };
   return [
@@ -215,7 +216,7 @@ class Contender {
   async transact(request: pb.ITxnRequest): Promise<TxnResult> {
     const { leaderCalls, member } = this.#context;
     const { header, succeeded, responses } = await this.#runSerially(() =>
-      callLeader(leaderCalls, kvMethods.txn, request, { identity: this.#call.identity }),
+      callLeader(leaderCalls, kvMethods.txn, request, { caller: this.#call.caller }),
     );
     const kv = responses.at(-1)?.responseRange?.kvs?.[0] ?? null;
     return { header: member.header(header?.revision ?? 0), succeeded, kv };
@@ -247,7 +248,8 @@ class Contender {
     check?: () => void,
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    using _watch = this.#context.store.watchHub.open(range, (revision ?? 0) + 1, {
+    const watcher = { range, reauthorize: () => this.#call.caller.reauthorize() };
+    using _watch = this.#context.store.watchHub.open(watcher, (revision ?? 0) + 1, {
       waitForCapacity: () => undefined,
       isStalled: () => false,
       send: ({ events }) => events.length > 0 && resolve(),

@@ -9,7 +9,9 @@ import type { Authorization } from '../access/authorization.ts';
 import { permissionDenied } from '../access/denials.ts';
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
-import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
+import { viewAt } from '../local-node.ts';
 import { type ClusterContext, findServerByMemberId } from './cluster-service.ts';
 import { etcdError, revisionError } from './errors.ts';
 import { memberIdOf } from './member.ts';
@@ -63,7 +65,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
         objectOf: ({ action }) =>
           action === AlarmAction.GET ? undefined : { action: AlarmAction[action] ?? action },
       },
-      handle: (request, { user }) => alarm(context, request, user),
+      handle: (request, { caller }) => alarm(context, request, caller.user),
     }),
     unary({
       method: maintenanceMethods.hash,
@@ -78,7 +80,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
     serverStream({
       ...administration,
       method: maintenanceMethods.snapshot,
-      handle: (_, stream) => sendSnapshot(context, stream),
+      handle: (_, stream, { caller }) => sendSnapshot(context, stream, caller),
     }),
     unary({
       ...administration,
@@ -178,15 +180,17 @@ async function hashAt(
   revision: number,
   call: ServedCall,
 ): Promise<pb.IHashKVResponse> {
-  using _ = store.lists.take(call.user);
+  using _ = store.lists.take(call.caller.user);
   await member.ready(call);
   if (node.leader !== undefined) await member.catchUp();
-  if (revision > 0 && revision < node.history.compaction) throw revisionError('compacted');
-  const view = revision > 0 ? await node.viewAt(revision) : node.view();
-  if (view === undefined) throw revisionError(revision > node.revision ? 'future' : 'compacted');
+  if (revision > 0 && revision < node.summary.history.compaction) throw revisionError('compacted');
+  const view =
+    revision > 0 ? await viewAt(node, call.caller, revision) : node.read(call.caller).view();
+  if (view === undefined)
+    throw revisionError(revision > node.summary.revision ? 'future' : 'compacted');
   return {
     header: member.header(),
-    compactRevision: node.history.compaction || -1,
+    compactRevision: node.summary.history.compaction || -1,
     hashRevision: view.revision,
     hash: await hashView(view, node, call),
   };
@@ -217,10 +221,10 @@ async function moveLeader(
   call: ServedCall,
 ): Promise<pb.IMoveLeaderResponse> {
   const target = findServerByMemberId(context.node, memberId);
-  call.auditDetail = { member: target?.id ?? memberId.toString(16) };
+  call.record.auditDetail = { member: target?.id ?? memberId.toString(16) };
   if (target?.suffrage !== 'voter') throw etcdError('CONDITION_FAILED', 'bad leader transferee');
   if (target.id === context.node.leader?.id) return {};
-  const leaderId = await transferLeadership(context, target.id, call.user);
+  const leaderId = await transferLeadership(context, target.id, call.caller);
   if (leaderId === target.id) return {};
   throw etcdError('UNAVAILABLE', 'leader changed');
 }

@@ -10,9 +10,9 @@ import { poll } from '../../runtime/poll.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
-import { raisesVersionAlone } from '../local-node.ts';
+import { propose, raisesVersionAlone } from '../local-node.ts';
 import type { Consistency } from '../store/store-reads.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { etcdMethod } from './method.ts';
@@ -68,30 +68,30 @@ export class Member {
    * scripts.
    */
   get isReady(): boolean {
-    const { revision, clusterVersion } = this.#context.node;
+    const { revision, clusterVersion } = this.#context.node.summary;
     return revision > 0 && clusterVersion >= clusterVersions.etcd;
   }
 
   /** Whether this node has relayed a response with a revision that it has not applied yet. */
   get isBehindRelayed(): boolean {
-    return this.#relayedRevision > this.#context.node.revision;
+    return this.#relayedRevision > this.#context.node.summary.revision;
   }
 
   /** Ensures that `isReady` is true. Rejects if there is no leader or the cluster version is too low. */
-  async ready({ identity }: ServedCall): Promise<void> {
+  async ready({ caller }: ServedCall): Promise<void> {
     const { node, leaderCalls, store } = this.#context;
     if (!this.isReady) await store.reads.barrier();
     if (!this.isReady) await this.#waitForUpgrade();
     if (this.isReady) return;
-    if (isLeader(node)) await node.propose({ type: 'firstRevision' });
-    else await callLeader(leaderCalls, timeToLiveMethod, {}, { identity });
+    if (isLeader(node)) await propose(node, caller, { type: 'firstRevision' });
+    else await callLeader(leaderCalls, timeToLiveMethod, {}, { caller });
     await store.reads.barrier();
   }
 
   /** Prepares a serializable read at `revision`, or at the latest revision if it is 0. */
   async serializable(revision: number, call: ServedCall): Promise<Consistency> {
     if (!this.isReady) await (revision > 0 ? this.ready(call) : this.#readyUnlessCutOff(call));
-    if (revision > this.#context.node.revision) return {};
+    if (revision > this.#context.node.summary.revision) return {};
     // First apply any writes that this node forwarded to the leader and acknowledged. In etcd, even a serializable read
     // sees the writes made through the same member.
     if (this.isBehindRelayed) await this.catchUp();
@@ -114,7 +114,7 @@ export class Member {
     const { node, store } = this.#context;
     const relayed = this.#relayedRevision;
     await Promise.allSettled([store.watchHub.waitUnlessStale(() => store.reads.barrier())]);
-    return Math.max(node.revision, relayed);
+    return Math.max(node.summary.revision, relayed);
   }
 
   /** @throws NO_LEADER if the caller requires a leader and this node has none or is stale. */
@@ -124,7 +124,7 @@ export class Member {
     if (call.requiresLeader && leader && freshness.isStale) throw notLeaderError(undefined);
   }
 
-  header(revision: number = this.#context.node.revision): pb.IResponseHeader {
+  header(revision: number = this.#context.node.summary.revision): pb.IResponseHeader {
     const { clusterId: digits = '0', term } = this.#context.node;
     const clusterId = this.#clusterId ?? BigInt(`0x${digits}`);
     // Cache the cluster ID only once the member is ready. During bootstrap, the ID may be an uncommitted proposal.
@@ -160,7 +160,7 @@ export class Member {
   /** Waits for the cluster version to support the etcd API. A single-node cluster upgrades on demand instead. */
   async #waitForUpgrade(): Promise<void> {
     const { node } = this.#context;
-    if (raisesVersionAlone(node) || node.clusterVersion >= clusterVersions.etcd) return;
+    if (raisesVersionAlone(node) || node.summary.clusterVersion >= clusterVersions.etcd) return;
     const held = heldVersionError(
       'CONDITION_FAILED',
       'the etcd API',
@@ -170,7 +170,7 @@ export class Member {
     if (
       await poll(
         scaleTimeout(limits.versionMs, node),
-        () => node.clusterVersion >= clusterVersions.etcd || undefined,
+        () => node.summary.clusterVersion >= clusterVersions.etcd || undefined,
       )
     )
       return;

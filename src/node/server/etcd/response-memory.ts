@@ -6,7 +6,7 @@ import type { Tree } from '../../kv/tree/unshared-bytes.ts';
 import { measureHeadroom } from '../../runtime/memory/headroom.ts';
 import type { PinnedViews } from '../../runtime/memory/pinned-views.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import { releaseSoon, sizes } from '../memory/call-memory.ts';
 import type { Reservation } from '../memory/memory-queue.ts';
 import { messageLimits } from './method.ts';

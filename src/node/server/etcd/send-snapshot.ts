@@ -5,6 +5,7 @@ import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
 import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import { cloneView, type StoreView, treesOf } from '../../kv/store-state.ts';
+import type { Caller } from '../access/caller.ts';
 import { BackupData } from '../backup-data.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
@@ -20,9 +21,10 @@ const sectorBytes = 512;
 export async function sendSnapshot(
   { node, store }: EtcdContext,
   stream: ResponseStream<pb.ISnapshotResponse>,
+  caller: Caller,
 ): Promise<void> {
   await store.reads.barrier();
-  const view = node.view();
+  const view = node.read(caller).view();
   const counted = cloneView(view);
   using data = new BackupData(node, view, stream.reader);
   const { appliedIndex: index, revision, keys } = view;

@@ -1,6 +1,6 @@
 import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bufferOf, bytesOf } from '../../../shared/keys/byte-string.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
 import { toKeyValue } from './key-values.ts';
 import { messageLimits } from './method.ts';

@@ -7,7 +7,8 @@ import { PacedTicker } from '../../runtime/pacer/paced-ticker.ts';
 import { checkNotDiverged, invalid } from '../errors.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
+import { bidiStream, type Rpc } from '../grpc/rpc.ts';
+import type { ServedCall } from '../grpc/served-call.ts';
 import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
@@ -18,7 +19,7 @@ import { parseKey, toKeyRange } from './operations.ts';
 import { eventEncoder, splitIntoFragments, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
-  /** How often a watch stream rechecks that the node has a leader and that the user still has permission. */
+  /** How often a watch stream rechecks that the node has a leader. */
   tickMs: 1000,
   /** A watch with progress_notify gets a notification after this many ticks without events. */
   progressTicks: 5,
@@ -111,7 +112,8 @@ class WatchStream {
       const currentRevision = needsCurrentRevision ? await member.currentRevision() : 0;
       await this.#stream.waitForCapacity();
       if (this.#isEnded) return;
-      if (createRequest) this.#create(createRequest, Math.max(currentRevision, node.revision));
+      if (createRequest)
+        this.#create(createRequest, Math.max(currentRevision, node.summary.revision));
       else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
       else if (progressRequest) this.#isProgressRequested = true;
       this.#flushProgress();
@@ -157,21 +159,17 @@ class WatchStream {
       encode: eventEncoder(request),
       idleTicks: 0,
       knownRevision: request.startRevision || currentRevision,
-      watch: store.watchHub.open(
-        permit.permission.range,
-        request.startRevision || currentRevision + 1,
-        {
-          waitForCapacity: (bytes) =>
-            this.#unfinished
-              ? this.#unfinished.waitForCapacity(open.id)
-              : this.#stream.waitForCapacity(bytes),
-          isStalled: () => this.#stream.isStalled(),
-          send: (batch) => this.#deliver(open, batch),
-          // Nothing to poll per watch: `#tick` periodically checks the node's status for the whole stream.
-          poll: () => {},
-          end: (reason) => this.#watchEnded(open, reason),
-        },
-      ),
+      watch: store.watchHub.open(permit.permission, request.startRevision || currentRevision + 1, {
+        waitForCapacity: (bytes) =>
+          this.#unfinished
+            ? this.#unfinished.waitForCapacity(open.id)
+            : this.#stream.waitForCapacity(bytes),
+        isStalled: () => this.#stream.isStalled(),
+        send: (batch) => this.#deliver(open, batch),
+        // Nothing to poll per watch: `#tick` periodically checks the node's status for the whole stream.
+        poll: () => {},
+        end: (reason) => this.#watchEnded(open, reason),
+      }),
     };
     return open;
   }
@@ -183,8 +181,6 @@ class WatchStream {
   }
 
   #deliver(open: OpenWatch, batch: EventBatch): void {
-    this.#recheck(open);
-    if (!this.#open.has(open.id)) return;
     const piece = open.encode(batch);
     if (batch.isPartial) {
       this.#unfinished ??= new UnfinishedResponse(open.id, this.#call);
@@ -213,11 +209,14 @@ class WatchStream {
     }
   }
 
-  #watchEnded({ id }: OpenWatch, reason: unknown): void {
+  #watchEnded({ id, permit }: OpenWatch, reason: unknown): void {
     const { node, member } = this.#context;
-    const compactRevision = node.history.compactedRevision + 1;
+    const compactRevision = node.summary.history.compactedRevision + 1;
     if (isCompacted(reason)) this.#cancel(id, { header: member.header(0), compactRevision });
-    else this.#ended.reject(reason);
+    else if (reason instanceof MokvError && reason.code === 'PERMISSION_DENIED') {
+      permit.failed(reason);
+      this.#cancel(id, { cancelReason: formatCancelReason(reason) });
+    } else this.#ended.reject(reason);
     this.#flushProgress();
   }
 
@@ -282,7 +281,6 @@ class WatchStream {
       const end = this.#open.size === 0 ? store.watchHub.terminalError() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);
-      for (const open of this.#open.values()) this.#recheck(open);
     } catch (error) {
       this.#ended.reject(error);
       return;
@@ -300,19 +298,7 @@ class WatchStream {
       const isTime = open.idleTicks % limits.progressTicks === 0;
       if (!(isTime || store.watchHub.needsProgress(open.knownRevision))) continue;
       this.#send({ watchId });
-      open.knownRevision = node.revision;
-    }
-  }
-
-  /** Cancels the watch if the user's permission was revoked. */
-  #recheck({ id, permit }: OpenWatch): void {
-    try {
-      permit.permission.check();
-    } catch (error) {
-      // A revoked credential ends the stream, which the client can resume with a new one.
-      if (error instanceof MokvError && error.code === 'UNAVAILABLE') throw error;
-      permit.failed(error);
-      this.#cancel(id, { cancelReason: formatCancelReason(error) });
+      open.knownRevision = node.summary.revision;
     }
   }
 

@@ -1,6 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
+import { nameInCertificate } from '../access/authentication.ts';
 import type { ForwardedCall, LeaderCallResult } from '../grpc/leader-calls.ts';
 
 /** A forwarded call as received by the leader. */
@@ -15,7 +16,7 @@ export function encodeCall(
   { method, request, caller, deadline }: ForwardedCall,
   clusterId: string | undefined,
 ): Uint8Array {
-  const { serialNumber = '', fingerprint256 = '' } = caller.auth.sslPeerCertificate ?? {};
+  const { token, sslPeerCertificate: certificate } = caller.auth;
   return mokv.v1.ForwardedCall.encode({
     id,
     method,
@@ -23,13 +24,14 @@ export function encodeCall(
     user: caller.user ?? '',
     peer: caller.peer,
     program: caller.program ?? null,
-    certificateSerial: serialNumber,
-    certificateSha256: fingerprint256,
-    certificateValidFrom: caller.auth.sslPeerCertificate?.valid_from ?? null,
-    certificateValidTo: caller.auth.sslPeerCertificate?.valid_to ?? null,
-    tokenId: caller.auth.token?.id ?? null,
-    tokenHash: caller.auth.token?.hash ?? null,
-    tokenNeedsSwitch: caller.auth.token?.needsSwitch || null,
+    certificateSerial: certificate?.serialNumber ?? '',
+    certificateSha256: certificate?.fingerprint256 ?? '',
+    certificateUser: (token && certificate && nameInCertificate(certificate)) ?? null,
+    certificateValidFrom: certificate?.valid_from ?? null,
+    certificateValidTo: certificate?.valid_to ?? null,
+    tokenId: token?.id ?? null,
+    tokenHash: token?.hash ?? null,
+    tokenNeedsSwitch: token?.needsSwitch || null,
     clusterId: clusterId ?? '',
     timeoutMs:
       deadline === Number.POSITIVE_INFINITY
@@ -43,10 +45,11 @@ export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedC
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
   const { certificateValidFrom: valid_from, certificateValidTo: valid_to } = call;
+  const { certificateUser: CN } = call;
   const { tokenId: id, tokenHash: hash, tokenNeedsSwitch: needsSwitch } = call;
   const auth = {
     sslPeerCertificate: fingerprint256
-      ? { serialNumber, fingerprint256, valid_from, valid_to }
+      ? { serialNumber, fingerprint256, valid_from, valid_to, ...(CN && { subject: { CN } }) }
       : undefined,
     token: id ? { id, hash, needsSwitch } : undefined,
   };

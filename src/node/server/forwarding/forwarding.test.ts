@@ -7,7 +7,7 @@ import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
 import { encodeMessageFrame } from '../../../api/message-frame.ts';
 import { kvService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { noSubjects } from '../../kv/subjects.ts';
+import { Store } from '../../kv/store.ts';
 import type { Leader } from '../../raft/output.ts';
 import { Pacer } from '../../runtime/pacer/pacer.ts';
 import { allowAll } from '../access/insecure-access.ts';
@@ -99,7 +99,7 @@ describe('a call for the leader', () => {
 
   it('is not sent if its caller has canceled', async () => {
     const { n1, n2 } = await nodes();
-    const call = { identity: caller, cancelled: false };
+    const call = { caller, cancelled: false };
     const written = callLeader(n1.forwarding, kvService.set, request, call);
     call.cancelled = true;
     await expect(written).rejects.toMatchObject({ code: 'CANCELLED' });
@@ -184,7 +184,7 @@ describe('a call for the leader', () => {
 describe('a call whose leader is lost', () => {
   const writeWith = (node: TestNode, safety: RetrySafety) =>
     callLeader(node.forwarding, kvService.set, request, {
-      identity: caller,
+      caller,
       retrySafety: () => safety,
     });
   const stalled = async (safety: RetrySafety) => {
@@ -249,13 +249,13 @@ async function nodes(): Promise<{ readonly n1: TestNode; readonly n2: TestNode }
 
 function write(node: TestNode, timeoutMs = 10_000) {
   return callLeader(node.forwarding, kvService.set, request, {
-    identity: caller,
+    caller,
     deadline: performance.now() + timeoutMs,
   });
 }
 
 class TestNode {
-  readonly subjects = noSubjects;
+  readonly summary = new Store();
   readonly pacer = new Pacer();
   readonly isTooSlowForReads = false;
   readonly electionTimeoutMs = 1000;
@@ -300,7 +300,7 @@ class TestNode {
       requires: { type: 'authenticated' },
       onLeader: true,
       handle: async (_, call) => {
-        this.executed.push(call.identity);
+        this.executed.push(call.record.identity);
         if (this.fails === 'never') await new Promise(() => {});
         if (this.fails instanceof MokvError) throw this.fails;
         return { revision: 7, previous: { value: this.previous } };

@@ -6,8 +6,8 @@ import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { Leader } from '../../raft/output.ts';
 import type { AdmittedConnection } from '../../replica/transport/raft-listener.ts';
-import type { Interceptor } from '../grpc/call-context.ts';
 import { ForwardedCalls } from '../grpc/forwarded-calls.ts';
+import type { Interceptor } from '../grpc/interceptor.ts';
 import {
   type ForwardedCall,
   isConclusive,

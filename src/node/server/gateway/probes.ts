@@ -7,7 +7,7 @@ import { findServerByMemberId } from '../etcd/cluster-service.ts';
 import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-service.ts';
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
-import { type Rpc, unary } from '../grpc/rpc.ts';
+import { publicUnary, type Rpc, unary } from '../grpc/rpc.ts';
 import {
   etcdFailureReply,
   type HttpBinding,
@@ -60,20 +60,17 @@ const probes: Readonly<
  * interceptor: the request is the path and query, and the response is a `Reply`.
  */
 export function probeRpcs(options: ProbeOptions): Rpc[] {
-  return Object.entries(probes).map(([name, probe]) =>
-    unary({
-      method: {
-        path: `GET /${name}`,
-        requestDeserialize: (target) => new URL(`http://node/${target.subarray(1)}`),
-        responseSerialize: (reply: Reply) => Buffer.from(JSON.stringify(reply)),
-      },
-      requires:
-        name === 'metrics'
-          ? { type: 'cluster', actions: ['observe', 'admin'] }
-          : { type: 'public' },
-      handle: (url: URL) => probe(options, url),
-    }),
-  );
+  return Object.entries(probes).map(([name, probe]) => {
+    const method = {
+      path: `GET /${name}`,
+      requestDeserialize: (target: Buffer) => new URL(`http://node/${target.subarray(1)}`),
+      responseSerialize: (reply: Reply) => Buffer.from(JSON.stringify(reply)),
+    };
+    const handle = (url: URL): Promise<Reply> | Reply => probe(options, url);
+    return name === 'metrics'
+      ? unary({ method, requires: { type: 'cluster', actions: ['observe', 'admin'] }, handle })
+      : publicUnary({ method, requires: { type: 'public' }, handle });
+  });
 }
 
 export function probeMethodAt(target: string): string | undefined {

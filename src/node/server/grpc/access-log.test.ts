@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { Journal } from '../../observability/journal.ts';
 import { permissionDenied } from '../access/denials.ts';
 import { createAccessLogger, createDenialRecorder } from './access-log.ts';
-import type { CallRecord } from './call-context.ts';
+import type { CallRecord } from './interceptor.ts';
 
 const onlyFile = { subjects: new Map(), mayBeStaleFor: () => false };
 

@@ -4,7 +4,7 @@ import { quoted } from '../../../shared/text/quoted.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { RateLimit } from '../http2/abuse-limits.ts';
-import type { CallRecord } from './call-context.ts';
+import type { CallRecord } from './interceptor.ts';
 
 const limits = {
   /** Limits denial events per second, so that one misconfigured client cannot flood the journal. */

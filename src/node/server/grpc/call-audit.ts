@@ -1,10 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
+import type { Permission } from '../access/caller.ts';
 import { isRejectedCredential } from '../access/rejected-credential.ts';
 import type { AuditObject, AuditRecorder } from '../audit.ts';
 import { outcomeOf } from '../audit.ts';
 import type { KeyAccess } from '../store/key-access.ts';
 import { auditAccesses, auditsKeys } from '../store/key-audit.ts';
-import type { CallContext, UserRequirement } from './call-context.ts';
+import type { CallRecorder } from './call-recorder.ts';
 
 /** How a method's calls are audited. Methods without a rule are not audited. */
 export type AuditRule<Request> =
@@ -33,14 +34,14 @@ interface CallResult {
 
 /** Audits a call. `request` is undefined for a stream, and an error if it could not be decoded. */
 export type CallAudit<Request> = (
-  context: CallContext,
+  record: CallRecorder,
   request: Request | MokvError | undefined,
   result: CallResult,
 ) => void;
 
 /**
  * Creates the function that audits a method's calls. Returns undefined if the method is never audited, which avoids any
- * per-call overhead. `CallContext` audits calls with a rejected credential instead, subject to a rate limit.
+ * per-call overhead. `CallRecorder` audits calls with a rejected credential instead, subject to a rate limit.
  */
 export function callAudit<Request>(
   audit: AuditRecorder,
@@ -49,25 +50,19 @@ export function callAudit<Request>(
 ): CallAudit<Request> | undefined {
   if (rule === undefined || rule.type === 'unaudited') return undefined;
   if (rule.type === 'admin') {
-    return (context, request, { response, error }) => {
+    return (record, request, { response, error }) => {
       const known = isDecoded(request) && rule.objectOf ? rule.objectOf(request) : {};
       if (known === undefined || isRejectedCredential(error)) return;
-      const object = { ...known, ...context.auditDetail };
+      const object = { ...known, ...record.auditDetail };
       const end = { outcome: outcomeOf(error), revision: revisionOf(response) };
-      audit.record({ kind: 'admin', caller: context.identity, method, object, ...end });
+      audit.record({ kind: 'admin', caller: record.identity, method, object, ...end });
     };
   }
   if (!auditsKeys(audit)) return undefined;
-  return (context, request, { error }) => {
-    if (context.isAdmitted || isRejectedCredential(error)) return;
-    auditAccesses(
-      audit,
-      context,
-      rule.usesOf(isDecoded(request) ? request : undefined, context.user),
-      {
-        error,
-      },
-    );
+  return (record, request, { error }) => {
+    if (record.isAdmitted || isRejectedCredential(error)) return;
+    const uses = rule.usesOf(isDecoded(request) ? request : undefined, record.origin.user);
+    auditAccesses(audit, record, uses, { error });
   };
 }
 
@@ -85,7 +80,7 @@ function revisionOf(response: unknown): number | undefined {
  * the audit record contains the operation but no keys.
  */
 export function usesKeys(operation: string): {
-  readonly requires: UserRequirement;
+  readonly requires: Permission;
   readonly audit: AuditRule<unknown>;
 } {
   return {

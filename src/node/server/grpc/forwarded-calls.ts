@@ -6,8 +6,8 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuthContext, AuthenticatedCall } from '../access/authentication.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
-import type { Interceptor, UnaryCall } from './call-context.ts';
 import type { Handler } from './call-server.ts';
+import type { Interceptor, UnaryCall } from './interceptor.ts';
 import {
   type ForwardedCall,
   isLeader,
@@ -79,7 +79,7 @@ export class ForwardedCalls {
   }
 }
 
-/** `CallContext` checks the credential, because the follower may not have applied its revocation yet. */
+/** Admission checks the credentials, because the follower may not have applied its revocation yet. */
 function forwardedUserOf(call: AuthenticatedCall): string {
   const { user } = call.getAuthContext().forwarded ?? {};
   if (user === undefined) throw new MokvError('UNAUTHENTICATED', 'the forwarded call has no user');

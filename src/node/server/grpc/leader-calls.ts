@@ -88,7 +88,7 @@ export function isLeader({ id, leader }: Leadership): boolean {
 }
 
 interface LeaderCallOptions extends Pick<ForwardedCall, 'retrySafety' | 'onResend' | 'member'> {
-  readonly identity: AuditedCaller;
+  readonly caller: AuditedCaller;
   /** A `performance.now()` time. */
   readonly deadline?: number | undefined;
   readonly clientRetries?: boolean | undefined;
@@ -101,9 +101,9 @@ export function withRetry(
   call: LeaderCallOptions,
   retry: Pick<ForwardedCall, 'retrySafety' | 'onResend'>,
 ): LeaderCallOptions {
-  const { identity, deadline, clientRetries } = call;
+  const { caller, deadline, clientRetries } = call;
   return {
-    identity,
+    caller,
     deadline,
     clientRetries,
     get cancelled() {
@@ -126,7 +126,7 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
   const result = await leaderCalls.execute({
     method: method.path,
     request: method.requestSerialize(request),
-    caller: options.identity,
+    caller: options.caller,
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
     clientRetries: options.clientRetries,
     isCancelled: () => options.cancelled ?? false,

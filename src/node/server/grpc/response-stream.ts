@@ -3,6 +3,7 @@ import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Reader } from '../../runtime/memory/pinned-views.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
+import type { Actor } from '../access/actor.ts';
 import { sizes } from '../memory/call-memory.ts';
 import type { Reservation, Share } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';
@@ -35,14 +36,10 @@ interface StreamingCall<Response> {
   once(event: 'cancelled' | 'terminate', listener: () => void): unknown;
 }
 
-interface Guard {
-  reauthorize(): void;
-}
-
 /** Writes a streaming call's responses with backpressure. */
 export class ResponseStream<Response> {
   readonly #call: StreamingCall<Response>;
-  readonly #guard: Guard | undefined;
+  readonly #guard: Actor | undefined;
   readonly #cancelled: Promise<void>;
   #denial: unknown;
   #unreadBytes = 0;
@@ -55,7 +52,7 @@ export class ResponseStream<Response> {
   #capacityWait: Promise<void> | undefined;
 
   /** `guard` is checked before each response, and cancels the call if it throws. */
-  constructor(call: StreamingCall<Response>, guard?: Guard) {
+  constructor(call: StreamingCall<Response>, guard?: Actor) {
     this.#call = call;
     this.#guard = guard;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));

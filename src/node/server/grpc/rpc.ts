@@ -3,17 +3,20 @@ import type { Method } from '../../../api/services.ts';
 import { isNotLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../runtime/poll.ts';
+import type { Permission } from '../access/caller.ts';
 import type { LongLivedKind } from '../memory/client-memory.ts';
-import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
-  CallContext,
-  type Interceptor,
+  type Arrival,
+  admit,
+  admitPublic,
+  arrive,
+  type PublicAccess,
   type Requirement,
-  type UnaryCall,
-  type UserRequirement,
-} from './call-context.ts';
+} from './admission.ts';
+import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import type { CallServer, Handler, RejectCall } from './call-server.ts';
 import { type ForwardedExchange, tryToForward } from './forward-call.ts';
+import type { Interceptor, UnaryCall } from './interceptor.ts';
 import {
   isLeader,
   isLeaderLost,
@@ -23,10 +26,11 @@ import {
 } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 import { ResponseStream } from './response-stream.ts';
+import { type PublicCall, ServedCall } from './served-call.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 
 /** An RPC method, ready to be registered with a server. */
-export interface Rpc extends Omit<Declaration<never, never>, 'method'> {
+export interface Rpc extends Omit<Declaration<never, never, Permission | PublicAccess>, 'method'> {
   readonly path: string;
   register(server: Pick<CallServer, 'register'>, interceptor: Interceptor): void;
 }
@@ -37,9 +41,9 @@ export function servicesOf(rpcs: readonly Pick<Rpc, 'path'>[]): string[] {
 }
 
 /** A method with its required permissions and audit rule. */
-interface Declaration<Request, Response> {
+interface Declaration<Request, Response, Requires = Requirement<Request>> {
   readonly method: ServedMethod<Request, Response>;
-  readonly requires: Requirement<Request>;
+  readonly requires: Requires;
   readonly audit?: AuditRule<Request> | undefined;
 }
 
@@ -48,12 +52,6 @@ export type ServedMethod<Request, Response> = Pick<
   'path' | 'requestDeserialize' | 'responseSerialize'
 > &
   Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy' | 'isFramed'>;
-
-/** The subset of `CallContext` available to handlers. */
-export type ServedCall = Omit<
-  CallContext,
-  'requestArrived' | 'admit' | 'admitUser' | 'succeeded' | 'forwarded' | 'failed'
->;
 
 interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
   /**
@@ -81,13 +79,34 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
   return defineRpc(rpc, (interceptor, audit) => {
     const served = servedUnary(interceptor, rpc, audit);
-    const allowsUnauthenticated = ['public', 'invitation'].includes(rpc.requires.type);
-    return {
-      type: 'unary',
-      allowsUnauthenticated,
-      handle: (call, message) => serveUnary(served, call, message),
-    };
+    return { type: 'unary', handle: (call, message) => serveUnary(served, call, message) };
   });
+}
+
+interface PublicRpc<Request, Response>
+  extends Omit<Declaration<Request, Response, PublicAccess>, 'audit'> {
+  handle(request: Request, call: PublicCall): Promise<Response> | Response;
+}
+
+/** Defines a unary method that needs no user. It is always served by the node that receives it. */
+export function publicUnary<Request, Response>(rpc: PublicRpc<Request, Response>): Rpc {
+  const { method, requires } = rpc;
+  return defineRpc(rpc, (interceptor) => ({
+    type: 'unary',
+    allowsUnauthenticated: true,
+    handle: async (call, message) => {
+      const arrival = arrive(interceptor, method.path, call);
+      await receive(arrival, method, message);
+      const request = message instanceof MokvError ? message : method.requestDeserialize(message);
+      try {
+        const served = new ServedCall(arrival, admitPublic(arrival, requires, request));
+        call.sendOnly([method.responseSerialize(await rpc.handle(request as Request, served))]);
+        arrival.record.succeeded();
+      } catch (error) {
+        call.sendStatus(arrival.record.failed(error));
+      }
+    },
+  }));
 }
 
 interface ServerStreamRpc<Request, Response> extends Declaration<Request, Response> {
@@ -104,24 +123,20 @@ interface ServerStreamRpc<Request, Response> extends Declaration<Request, Respon
 
 /** Defines a server-streaming method. */
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
-  // The store service reauthorizes the streams of keys.
-  const isGuarded = rpc.requires.type === 'cluster';
   return defineRpc(rpc, (interceptor, audit) => ({
     type: 'serverStream',
     isEndless: rpc.isEndless === true,
     handle: (call, received) =>
-      serveStream({ interceptor, rpc, audit, call, received }, async (context) => {
-        const isTooSlowForReads =
-          interceptor.node.isTooSlowForReads &&
-          !(received instanceof MokvError) &&
-          rpc.awaitsLog?.(received);
-        const request = context.admit(rpc.requires, received, isTooSlowForReads);
-        if (rpc.isEndless) context.markLongLived('watch');
-        const stream = new ResponseStream(call, isGuarded ? context : undefined);
-        const serve = (): Promise<void> => rpc.handle(request, stream, context);
-        await (rpc.awaitsLog?.(request)
-          ? retryAcrossElection(interceptor, context, serve)
-          : serve());
+      serveStream({ interceptor, rpc, audit, call, received }, async (arrival) => {
+        const request = received as Request;
+        const awaitsLog = !(received instanceof MokvError) && rpc.awaitsLog?.(request);
+        const isTooSlowForReads = awaitsLog && interceptor.node.isTooSlowForReads;
+        const caller = admit(arrival, rpc.requires, received, isTooSlowForReads);
+        const served = new ServedCall(arrival, caller);
+        if (rpc.isEndless) served.markLongLived('watch');
+        const stream = new ResponseStream(call, caller);
+        const serve = (): Promise<void> => rpc.handle(request, stream, served);
+        await (awaitsLog ? retryAcrossElection(interceptor, served, serve) : serve());
         stream.throwIfDenied();
         call.end();
       }),
@@ -134,7 +149,7 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
  */
 async function retryAcrossElection(
   { node }: Interceptor,
-  context: CallContext,
+  call: ServedCall,
   serve: () => Promise<void>,
 ): Promise<void> {
   let deadlineMs: number | undefined;
@@ -142,21 +157,20 @@ async function retryAcrossElection(
     try {
       return await serve();
     } catch (error) {
-      if (!isNotLeaderError(error) || context.leaderCalls === undefined) throw error;
-      deadlineMs ??= leaderWaitDeadline(context, node);
+      if (!isNotLeaderError(error) || call.leaderCalls === undefined) throw error;
+      deadlineMs ??= leaderWaitDeadline(call, node);
       if (performance.now() >= deadlineMs) throw error;
       await delay(leaderWait.pauseMs);
       await poll(
         deadlineMs - performance.now(),
-        () => node.leader ?? (context.cancelled || undefined),
+        () => node.leader ?? (call.cancelled || undefined),
       );
-      if (node.leader === undefined || context.cancelled) throw error;
+      if (node.leader === undefined || call.cancelled) throw error;
     }
   }
 }
 
-interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response> {
-  readonly requires: UserRequirement;
+interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response, Permission> {
   /** Handles the call. `requests` applies backpressure, so the client can send only as fast as the handler reads. */
   handle(requests: AsyncIterable<Request>, call: ServedCall): Promise<Response>;
 }
@@ -166,17 +180,16 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
   return defineRpc(rpc, (interceptor, audit) => ({
     type: 'clientStream',
     handle: (call) =>
-      serveStream({ interceptor, rpc, audit, call }, async (context) => {
-        context.admitUser(rpc.requires);
-        const response = await rpc.handle(call.requests(), context);
+      serveStream({ interceptor, rpc, audit, call }, async (arrival) => {
+        const served = new ServedCall(arrival, admit(arrival, rpc.requires));
+        const response = await rpc.handle(call.requests(), served);
         call.transport.sendOnly([rpc.method.responseSerialize(response)]);
         return response;
       }),
   }));
 }
 
-interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response> {
-  readonly requires: UserRequirement;
+interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response, Permission> {
   /** Marks the call as a long-lived stream of this kind, which the server terminates with an error on shutdown. */
   readonly endlessAs?: LongLivedKind;
   /** Like `ClientStreamRpc.handle`. Resolves when all responses have been written. */
@@ -193,11 +206,12 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
     type: 'bidi',
     isEndless: rpc.endlessAs !== undefined,
     handle: (call) =>
-      serveStream({ interceptor, rpc, audit, call }, async (context) => {
-        context.admitUser(rpc.requires);
-        if (rpc.endlessAs) context.markLongLived(rpc.endlessAs);
+      serveStream({ interceptor, rpc, audit, call }, async (arrival) => {
+        const served = new ServedCall(arrival, admit(arrival, rpc.requires));
+        if (rpc.endlessAs) served.markLongLived(rpc.endlessAs);
         call.sendHead(); // some clients wait for headers before sending
-        await rpc.handle(call.requests(), new ResponseStream(call), context);
+        // A denial fails only the watch or operation that it concerns.
+        await rpc.handle(call.requests(), new ResponseStream(call), served);
         call.end();
       }),
   }));
@@ -206,18 +220,18 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
 /** Returns a function that rejects calls. Rejected calls are still authenticated first and logged as usual. */
 export function createRejecter(interceptor: Interceptor): RejectCall {
   return (call, method, rejection) => {
-    const context = new CallContext(interceptor, method, call);
+    const arrival = arrive(interceptor, method, call);
     try {
-      context.admitUser({ type: 'authenticated' });
+      admit(arrival, { type: 'authenticated' });
       throw rejection;
     } catch (error) {
-      call.sendStatus(context.failed(error));
+      call.sendStatus(arrival.record.failed(error));
     }
   };
 }
 
 function defineRpc<Request, Response>(
-  { method, requires, audit }: Declaration<Request, Response>,
+  { method, requires, audit }: Declaration<Request, Response, Rpc['requires']>,
   createHandler: (
     interceptor: Interceptor,
     audit: CallAudit<Request> | undefined,
@@ -261,13 +275,13 @@ function servedUnary<Request, Response>(
   const codec = codecOf(method);
   const encode = rpc.encode ?? ((response: Response): MessageParts => [codec.serialize(response)]);
   return {
-    gate: interceptor,
+    interceptor,
     path: method.path,
     codec,
     requires,
     onLeader,
     isIdempotent,
-    // The other methods reauthorize themselves, because they must not report a denial after a change.
+    // The other methods must not report a denial after their change.
     isReadOnly: rpc.audit === undefined || rpc.audit.type === 'unaudited',
     awaitsLog,
     relay,
@@ -282,37 +296,49 @@ async function serveUnary<Request, Response>(
   call: UnaryCall,
   message: Buffer | MokvError,
 ): Promise<void> {
-  const { gate: interceptor, codec, audit } = rpc;
-  const context = new CallContext(interceptor, rpc.path, call);
-  const isRead = message instanceof Uint8Array;
-  if (isRead) context.requestArrived(message.length);
-  if (isRead && codec.isHeavy?.(message)) await interceptor.node.pacer.heavyStep(context.peer);
+  const { interceptor, codec, audit } = rpc;
+  const arrival = arrive(interceptor, rpc.path, call);
+  const { record } = arrival;
+  const turn = receive(arrival, codec, message);
+  if (turn !== undefined) await turn;
   const isTooSlowForReads =
     interceptor.node.isTooSlowForReads && evaluateRule(rpc.awaitsLog, codec, message);
   const shouldForward =
     isTooSlowForReads ||
     (!isLeader(interceptor.node) && evaluateRule(rpc.onLeader, codec, message));
-  if (shouldForward && (await forward(rpc, { context, call, message, isTooSlowForReads }))) return;
-  const received = isRead ? codec.deserialize(message) : message;
+  if (shouldForward && (await forward(rpc, { arrival, call, message, isTooSlowForReads }))) return;
+  const received = message instanceof Uint8Array ? codec.deserialize(message) : message;
   try {
-    const request = context.admit(rpc.requires, received, isTooSlowForReads);
-    const response = await rpc.handle(request, context);
-    if (rpc.isReadOnly) context.reauthorize();
+    const caller = admit(arrival, rpc.requires, received, isTooSlowForReads);
+    const response = await rpc.handle(received as Request, new ServedCall(arrival, caller));
+    if (rpc.isReadOnly) caller.reauthorize();
     call.sendOnly(Array.isArray(response) ? response : rpc.encode(response));
-    context.succeeded();
-    audit?.(context, received, { response });
+    record.succeeded();
+    audit?.(record, received, { response });
   } catch (error) {
-    if (rpc.onLeader && (await forwardAfter(error, rpc, { context, call, message }))) return;
-    call.sendStatus(context.failed(error));
-    audit?.(context, received, { error });
+    if (rpc.onLeader && (await forwardAfter(error, rpc, { arrival, call, message }))) return;
+    call.sendStatus(record.failed(error));
+    audit?.(record, received, { error });
   }
+}
+
+/** Counts a unary request. If it is expensive to decode, returns a promise for its turn. */
+function receive(
+  { interceptor: { node }, call, record }: Arrival,
+  method: { readonly isHeavy?: ((request: Buffer) => boolean) | undefined },
+  message: Buffer | MokvError,
+): Promise<void> | undefined {
+  if (!(message instanceof Uint8Array)) return undefined;
+  record.requestBytes = message.length;
+  node.pacer.noteCall(message.length);
+  return method.isHeavy?.(message) ? node.pacer.heavyStep(call.getPeer()) : undefined;
 }
 
 /** Forwards a call that failed here because leadership moved after it arrived. */
 function forwardAfter<Request, Response>(
   error: unknown,
   rpc: ServedUnary<Request, Response>,
-  exchange: Pick<ForwardedExchange, 'context' | 'call' | 'message'>,
+  exchange: Pick<ForwardedExchange, 'arrival' | 'call' | 'message'>,
 ): Promise<boolean> | false {
   const mayBeApplied = isLeaderLost(error) && retrySafetyOf(rpc, exchange.message) !== 'never';
   return (isNotLeaderError(error) || mayBeApplied) && forward(rpc, { ...exchange, mayBeApplied });
@@ -320,25 +346,10 @@ function forwardAfter<Request, Response>(
 
 function forward<Request, Response>(
   rpc: ServedUnary<Request, Response>,
-  {
-    context,
-    call,
-    message,
-    isTooSlowForReads = false,
-    mayBeApplied = false,
-  }: Omit<ForwardedExchange, 'relay' | 'retrySafety'>,
+  exchange: ForwardedExchange,
 ): Promise<boolean> {
-  const retrySafety = (): RetrySafety => retrySafetyOf(rpc, message);
-  const { relay } = rpc;
-  return tryToForward({
-    relay,
-    retrySafety,
-    context,
-    call,
-    message,
-    isTooSlowForReads,
-    mayBeApplied,
-  });
+  const retrySafety = (): RetrySafety => retrySafetyOf(rpc, exchange.message);
+  return tryToForward(exchange, { relay: rpc.relay, retrySafety });
 }
 
 function retrySafetyOf<Request, Response>(
@@ -377,15 +388,16 @@ interface StreamExchange<Request, Response> {
 /** Runs a streaming handler and logs the call. If `serve` rejects, the call fails with that error. */
 async function serveStream<Request, Response>(
   { interceptor, rpc, audit, call, received }: StreamExchange<Request, Response>,
-  serve: (context: CallContext) => Promise<unknown>,
+  serve: (arrival: Arrival) => Promise<unknown>,
 ): Promise<void> {
-  const context = new CallContext(interceptor, rpc.method.path, call.transport);
+  const arrival = arrive(interceptor, rpc.method.path, call.transport);
+  const { record } = arrival;
   try {
-    const response = await serve(context);
-    context.succeeded();
-    audit?.(context, received, { response });
+    const response = await serve(arrival);
+    record.succeeded();
+    audit?.(record, received, { response });
   } catch (error) {
-    call.transport.sendStatus(context.failed(error));
-    audit?.(context, received, { error });
+    call.transport.sendStatus(record.failed(error));
+    audit?.(record, received, { error });
   }
 }

@@ -2,18 +2,18 @@ import { MokvError } from '../../../shared/errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import type { RangeSpec } from '../../kv/key-range.ts';
+import type { Requirement } from '../grpc/admission.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
-import type { Requirement } from '../grpc/call-context.ts';
 import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
 import { throwResponseLost } from '../memory/call-memory.ts';
 import {
-  type Caller,
   type KeyAccess,
   keyAccessesOf,
   namedRange,
   rangeAccessOf,
   readAccessOf,
+  type StoreCall,
 } from '../store/key-access.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
 import { toCommand, type WriteRequest } from './requests.ts';
@@ -37,7 +37,7 @@ export function writeRpc<Request extends WriteRequest, Response>(
     ...operationRules(toWrite),
     handle: (request, call) =>
       store
-        .write(call, toCommand(call.user, request, toWrite(request)))
+        .write(call, toCommand(call.caller.user, request, toWrite(request)))
         .then((outcome) =>
           awaitResponseMemory(call, toResponse(request, outcome, store.node), resultBytes(outcome)),
         ),
@@ -49,7 +49,7 @@ export function writeRpc<Request extends WriteRequest, Response>(
  * little memory, because an unencoded response only references large values in the store.
  */
 function awaitResponseMemory<Response>(
-  { memory }: Caller,
+  { memory }: StoreCall,
   response: Response,
   bytes: number,
 ): Response | Promise<Response> {

@@ -66,7 +66,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
         const write = toDeleteRangeWrite(request);
         const outcome = request.dryRun
           ? store.dryRunDeleteRange(call, write)
-          : store.write(call, toCommand(call.user, request, write));
+          : store.write(call, toCommand(call.caller.user, request, write));
         return outcome.then(toDeleteRangeResponse);
       },
     }),
@@ -86,7 +86,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       requires: { type: 'anyGrant' },
       handle: async ({ requestId }, call) => {
         if (!requestId) throw invalid('a request ID is required');
-        const outcome = await store.outcomeOf(call, requestId);
+        const outcome = await store.outcomeOf(call.caller, requestId);
         if (outcome === undefined) return { known: false };
         const lease = outcome.type === 'lease' ? outcome : null;
         return { known: true, result: toRecordedResult(outcome, node) ?? null, lease };
@@ -96,7 +96,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       method: keysService.sessions,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: ({ limit }, call) => store.sessions(call, limit),
+      handle: ({ limit }, call) => store.sessions(call.caller, limit),
     }),
     ...leaseRpcs(store),
     ...retentionRpcs(store),

@@ -3,8 +3,8 @@ import { keysService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { textOf } from '../../../shared/keys/byte-string.ts';
 import type { Lease } from '../../kv/leases.ts';
+import type { Caller } from '../access/caller.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import type { Caller } from '../store/key-access.ts';
 import { expectOutcome, leaseNotFound } from '../store/outcomes.ts';
 import { revocation } from '../store/store-leases.ts';
 import type { StoreService } from '../store/store-service.ts';
@@ -25,9 +25,9 @@ export function leaseRpcs(store: StoreService): Rpc[] {
       method: keysService.grantLease,
       onLeader: true,
       requires: { type: 'someKey', actions: ['produce'] },
-      handle: async ({ ttlMs, requestId }, call) => {
+      handle: async ({ ttlMs, requestId }, { caller }) => {
         checkTtl(ttlMs);
-        return expectOutcome(await leases.grant(call, { ttlMs }, requestId), 'lease');
+        return expectOutcome(await leases.grant(caller, { ttlMs }, requestId), 'lease');
       },
     }),
     unary({
@@ -48,18 +48,18 @@ export function leaseRpcs(store: StoreService): Rpc[] {
       method: keysService.leases,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: async ({ leaseId, limit }, call) => {
+      handle: async ({ leaseId, limit }, { caller }) => {
         if (leaseId === 0) {
           const visible = await leases.list(
-            call,
+            caller,
             Math.min(limit || limits.listMax, limits.listMax),
           );
-          return { leases: visible.map((lease) => leaseMessage(store, call, lease)) };
+          return { leases: visible.map((lease) => leaseMessage(store, caller, lease)) };
         }
-        const lease = await leases.find(call, leaseId);
+        const lease = await leases.find(caller, leaseId);
         if (lease === undefined) throw leaseNotFound();
-        const keys = await leases.keysOf(call, lease, limits.listMax);
-        return { leases: [{ ...leaseMessage(store, call, lease), keys: keys.map(textOf) }] };
+        const keys = await leases.keysOf(caller, lease, limits.listMax);
+        return { leases: [{ ...leaseMessage(store, caller, lease), keys: keys.map(textOf) }] };
       },
     }),
   ];
@@ -73,11 +73,15 @@ function checkTtl(ttlMs: number): void {
   );
 }
 
-function leaseMessage({ node, leases }: StoreService, call: Caller, lease: Lease): mokv.v1.ILease {
+function leaseMessage(
+  { node, leases }: StoreService,
+  caller: Caller,
+  lease: Lease,
+): mokv.v1.ILease {
   const { id, owner, ttlMs, keys } = lease;
-  const expiresAtMs = node.lastBatchMs + lease.expiresAtMs - node.leaseClockMs;
+  const expiresAtMs = node.summary.timeMs + lease.expiresAtMs - node.summary.leaseClockMs;
   const remainingMs = leases.remainingMs(lease);
-  const holder = leases.holderOf(call, lease);
+  const holder = leases.holderOf(caller, lease);
   return {
     id,
     owner: textOf(owner),

@@ -12,6 +12,7 @@ import { Store } from '../../kv/store.ts';
 import { readsOf, type StoreView } from '../../kv/store-state.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer, pacing } from '../../runtime/pacer/pacer.ts';
+import { internal } from '../access/actor.ts';
 import { namedRange } from '../store/key-access.ts';
 import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
@@ -366,7 +367,13 @@ class Sink implements ListStream<api.IGetResponse> {
 }
 
 function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
-  const permission = { range: namedRange({}), covers: () => true, allowsAll: false, allows };
+  const permission = {
+    ...internal,
+    range: namedRange({}),
+    covers: () => true,
+    allowsAll: false,
+    allows,
+  };
   let nowMs = 0;
   return { view, age: {}, permission, pacer: new Pacer(() => (nowMs += pacing.sliceMs)) };
 }
@@ -404,6 +411,7 @@ it('returns the same result whether groups are counted in the tree or scanned', 
           const messages: Buffer[] = [];
           const write = (message: Buffer) => messages.push(message) > 0;
           const permission = {
+            ...internal,
             range: namedRange(request.range),
             allowsAll,
             covers: () => true,

@@ -39,7 +39,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       // A changeset ID embeds a revision that is a lower bound for the revisions of the changeset's writes. A lagging
       // node's revision is still a valid lower bound, so no read barrier is needed.
       handle: () => ({
-        id: formatChangesetId(node.revision, randomBytes(3).toString('base64url')),
+        id: formatChangesetId(node.summary.revision, randomBytes(3).toString('base64url')),
       }),
     }),
     serverStream({
@@ -67,7 +67,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
       handle: async (_, call) => {
-        const rules = await retention.rules(call);
+        const rules = await retention.rules(call.caller);
         return { rules: rules.map((rule) => ({ ...rule, prefix: textOf(rule.prefix) })) };
       },
     }),
@@ -77,14 +77,14 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       requires,
       audit: { type: 'admin', objectOf: ({ prefix, versions }) => ({ prefix, versions }) },
       handle: ({ prefix, versions, deletedMs }, call) =>
-        retention.set(call, { prefix: toStoreKey(prefix), versions, deletedMs }),
+        retention.set(call.caller, { prefix: toStoreKey(prefix), versions, deletedMs }),
     }),
     unary({
       method: keysService.purge,
       onLeader: true,
       requires,
       audit: { type: 'admin', objectOf: ({ range }) => toAuditObject({ keys: namedRange(range) }) },
-      handle: ({ range }, call) => retention.purge(call, namedRange(range)),
+      handle: ({ range }, call) => retention.purge(call.caller, namedRange(range)),
     }),
   ];
 }

@@ -93,14 +93,14 @@ export class WatchCall implements WatchEncoder {
   async run(): Promise<void> {
     const { node, watchHub } = this.#context;
     await this.#waitUntilFresh();
-    this.#permission.check();
-    const first = this.#request.fromRevision || node.revision + 1;
-    if (first <= node.history.compactedRevision) throw compactedError(node, first);
-    using watch = watchHub.open(this.#permission.range, first, this);
+    this.#permission.reauthorize();
+    const first = this.#request.fromRevision || node.summary.revision + 1;
+    if (first <= node.summary.history.compactedRevision) throw compactedError(node, first);
+    using watch = watchHub.open(this.#permission, first, this);
     this.#watch = watch;
     this.#mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined);
     if (this.#request.initial) {
-      this.#initial = this.#sendInitial(node.view());
+      this.#initial = this.#sendInitial(node.read(this.#permission).view());
       this.#initial.then(
         () => {
           this.#initial = undefined;
@@ -127,7 +127,6 @@ export class WatchCall implements WatchEncoder {
   }
 
   send(batch: EventBatch): void {
-    this.#permission.check();
     const allowed = this.#permission.allowsAll
       ? batch
       : batch.filter(({ key }) => this.#permission.allows(key));
@@ -140,15 +139,14 @@ export class WatchCall implements WatchEncoder {
 
   poll(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
-    this.#permission.check();
     // Drop a client that stalls while receiving the watch's initial key listing. The listing is read from a
     // point-in-time view of the store, which keeps every value overwritten since then in memory.
     const first = this.#watch?.firstRevision ?? 0;
-    if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
+    if (this.#initial && first <= node.summary.history.compactedRevision && this.isStalled()) {
       throw compactedError(node, first);
     }
     if (behind !== undefined) {
-      if (this.#isCaughtUp) this.#mark(Kind.PROGRESS, node.revision, true);
+      if (this.#isCaughtUp) this.#mark(Kind.PROGRESS, node.summary.revision, true);
       throw behind;
     }
     if (watchHub.needsProgress(this.#knownRevision)) this.#sendProgress();
@@ -172,7 +170,7 @@ export class WatchCall implements WatchEncoder {
       node.freshness.isCurrent || node.freshness.isStale || this.#stream.cancelled || undefined;
     await poll(Number.POSITIVE_INFINITY, isKnown, limits.pollMs);
     const behind = watchHub.behind();
-    if (behind !== undefined && fromRevision > node.revision) throw behind;
+    if (behind !== undefined && fromRevision > node.summary.revision) throw behind;
   }
 
   async #sendInitial(view: StoreView): Promise<void> {
@@ -183,7 +181,7 @@ export class WatchCall implements WatchEncoder {
     let bytes = 0;
     const { start, end } = this.#permission.range;
     for (const [key, item] of view.entries(start, end)) {
-      this.#permission.check();
+      this.#permission.reauthorize();
       if (this.#permission.allows(key)) {
         const message = this.#messages.item(key, item);
         items.push(message);
@@ -192,7 +190,7 @@ export class WatchCall implements WatchEncoder {
       if (bytes >= limits.chunkBytesMin) {
         const room = this.#stream.waitForCapacity(bytes);
         if (room !== undefined) await race(room, this.#ended.promise);
-        this.#permission.check();
+        this.#permission.reauthorize();
         this.#write(this.#messages.initial(view.revision, items));
         items = [];
         bytes = 0;
@@ -229,7 +227,8 @@ export class WatchCall implements WatchEncoder {
 
   #sendProgress(): void {
     const { node, watchHub } = this.#context;
-    if (this.#isCaughtUp && watchHub.canReportProgress) this.#mark(Kind.PROGRESS, node.revision);
+    if (this.#isCaughtUp && watchHub.canReportProgress)
+      this.#mark(Kind.PROGRESS, node.summary.revision);
   }
 
   #mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): void {

@@ -16,24 +16,15 @@ import {
   rangeOfPrefix,
   resolveRangeSpec,
 } from '../../kv/key-range.ts';
-import type { Access } from '../activity/key-target.ts';
-import type { Origin } from '../activity/origin.ts';
-import type { AuditedCaller } from '../audit.ts';
+import type { Caller } from '../access/caller.ts';
+import type { CallRecorder } from '../grpc/call-recorder.ts';
 import type { ConnectionMemory } from '../memory/call-memory.ts';
 
-/** The user and API method behind a store operation. */
-export interface Caller {
-  readonly user: string;
-  /** The client's address. */
-  readonly peer: string;
-  readonly method: string;
-  readonly identity: AuditedCaller;
-  readonly origin: Origin;
-  /** The keys of the caller's latest operation. */
-  accesses?: readonly Access[] | undefined;
+/** The call behind a store operation. */
+export interface StoreCall {
+  readonly caller: Caller;
+  readonly record: CallRecorder;
   readonly memory: Pick<ConnectionMemory, 'reserveForResponse'>;
-  /** @throws if the caller's credential, or its permission to call the method, has been withdrawn */
-  reauthorize(): void;
 }
 
 /** A range, optionally with the form in which the caller specified it, for denial errors and the audit log. */

@@ -4,16 +4,18 @@ import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
+import type { Actor } from '../access/actor.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import { denialError, permissionDenied } from '../access/denials.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
 import {
-  type Caller,
   type KeyAccess,
   keyAccessesOf,
   type NamedRange,
   nameOfRange,
+  type StoreCall,
 } from './key-access.ts';
 
 /**
@@ -51,21 +53,21 @@ function allowsAllKeys(policy: Policy, user: string, action: KeyAction, range: K
 }
 
 /** Stands in for the caller of an operation that has just been authorized, and also reauthorizes its keys. */
-export class AdmittedOperation {
+export class AdmittedOperation implements Actor {
   readonly peer: string;
-  readonly memory: Caller['memory'];
+  readonly memory: StoreCall['memory'];
   readonly #caller: Caller;
   readonly #operation: TransactionOperation;
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #checked: Policy;
 
   constructor(
-    caller: Caller,
+    { caller, memory }: StoreCall,
     operation: TransactionOperation,
     authorization: Pick<Authorization, 'policy'>,
   ) {
     this.peer = caller.peer;
-    this.memory = caller.memory;
+    this.memory = memory;
     this.#caller = caller;
     this.#operation = operation;
     this.#authorization = authorization;
@@ -81,13 +83,13 @@ export class AdmittedOperation {
 }
 
 /** Read permission on a range for the duration of a list or watch. Policy changes take effect immediately. */
-export class ReadPermission {
+export class ReadPermission implements Actor {
   readonly range: NamedRange;
   readonly #authorization: Pick<Authorization, 'policy'>;
-  readonly #caller: Pick<Caller, 'reauthorize'>;
+  readonly #caller: Actor;
   readonly #user: string;
   readonly #forbidden: ForbiddenKeys;
-  /** The policy at the last `check`, for which `#allowsAll` was computed. */
+  /** The policy at the last `reauthorize`, for which `#allowsAll` was computed. */
   #checked: Policy | undefined;
   #allowsAll = false;
 
@@ -104,8 +106,8 @@ export class ReadPermission {
     this.#forbidden = forbidden;
   }
 
-  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy, or like `reauthorize` */
-  check(): void {
+  /** @throws PERMISSION_DENIED if the read is not allowed under the current policy, or like its caller */
+  reauthorize(): void {
     this.#caller.reauthorize();
     const { policy } = this.#authorization;
     if (policy === this.#checked) return;
@@ -119,7 +121,7 @@ export class ReadPermission {
     this.#allowsAll = allowsAll;
   }
 
-  /** Whether the whole range is readable. False after a policy change until the next `check`. */
+  /** Whether the whole range is readable. False after a policy change until the next `reauthorize`. */
   get allowsAll(): boolean {
     return this.#allowsAll && this.#authorization.policy === this.#checked;
   }

@@ -4,6 +4,7 @@ import type { Command, SetWrite } from '../../kv/commands/command.ts';
 import { type Lease, noOwner } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import type { Policy } from '../access/policy.ts';
 import type { LocalNode } from '../local-node.ts';
 import { leaseNotFound } from './outcomes.ts';
@@ -22,11 +23,11 @@ const limits = {
  * sufficient.
  */
 export class LeasePermissions {
-  readonly #node: Pick<LocalNode, 'lease' | 'pacer'>;
+  readonly #node: Pick<LocalNode, 'read' | 'pacer'>;
   readonly #authorization: Pick<Authorization, 'policy'>;
 
   constructor(
-    node: Pick<LocalNode, 'lease' | 'pacer'>,
+    node: Pick<LocalNode, 'read' | 'pacer'>,
     authorization: Pick<Authorization, 'policy'>,
   ) {
     this.#node = node;
@@ -70,20 +71,21 @@ export class LeasePermissions {
    * Returns an error if the user may not attach the command's keys to their leases. Another user's lease is reported as
    * not found unless the caller may write its keys.
    */
-  checkAttach(user: string, command: Command): MokvError | undefined {
-    if (command.type === 'set') return this.#checkSet(user, command);
+  checkAttach(caller: Caller, command: Command): MokvError | undefined {
+    if (command.type === 'set') return this.#checkSet(caller, command);
     if (command.type !== 'txn') return undefined;
     for (const operation of operationsOf(command)) {
-      const error = operation.type === 'set' ? this.#checkSet(user, operation) : undefined;
+      const error = operation.type === 'set' ? this.#checkSet(caller, operation) : undefined;
       if (error !== undefined) return error;
     }
     return undefined;
   }
 
-  #checkSet(user: string, { key, leaseId, leaseAlias }: SetWrite): MokvError | undefined {
+  #checkSet(caller: Caller, { key, leaseId, leaseAlias }: SetWrite): MokvError | undefined {
     const name = leaseAlias ?? leaseId;
     if (name === undefined) return undefined;
-    const lease = this.#node.lease(name);
+    const { user } = caller;
+    const lease = this.#node.read(caller).lease(name);
     // If the lease does not exist, pass the check: the state machine will reject the write.
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;

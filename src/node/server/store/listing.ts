@@ -36,7 +36,10 @@ export const limits = {
 export interface Listing {
   readonly view: StoreView;
   readonly age: Age;
-  readonly permission: Pick<ReadPermission, 'range' | 'allowsAll' | 'allows' | 'covers'>;
+  readonly permission: Pick<
+    ReadPermission,
+    'range' | 'allowsAll' | 'allows' | 'covers' | 'reauthorize'
+  >;
   readonly pacer: Pacer;
 }
 

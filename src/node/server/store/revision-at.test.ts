@@ -15,6 +15,7 @@ import { decodeAuthor, type Stamp } from '../../kv/stamp.ts';
 import type { Store } from '../../kv/store.ts';
 import { timelineLimits } from '../../kv/time/timeline.ts';
 import { BatchClock } from '../../replica/expiry.ts';
+import { internal } from '../access/actor.ts';
 import type { Listing } from './listing.ts';
 import { revisionAt } from './revision-at.ts';
 
@@ -81,7 +82,7 @@ class Leader {
     const pacer = { run: async (steps: Iterator<void>) => resultOf(steps) };
     const listing = {
       view: this.store.view(),
-      permission: { range: rangeOfPrefix(prefix) },
+      permission: { ...internal, range: rangeOfPrefix(prefix) },
       pacer,
     };
     const past = typeof time === 'number' ? { timeMs: time } : time;

@@ -20,12 +20,13 @@ import type { Listing } from './listing.ts';
  */
 export async function revisionAt(
   node: LocalNode,
-  { view, permission: { range }, pacer }: Listing,
+  { view, permission, pacer }: Listing,
   time: PastTime,
   callerMs: number,
 ): Promise<number> {
+  const { range } = permission;
   if (node.leader?.id !== node.id) throw notLeaderError(node.leader);
-  if (node.clusterVersion < clusterVersions.authors) {
+  if (node.summary.clusterVersion < clusterVersions.authors) {
     throw (
       heldVersionError('UNIMPLEMENTED', 'reads at a time', node.status().raft.versionHolders) ??
       new MokvError('UNIMPLEMENTED', 'this cluster does not record timestamps for changes yet', {
@@ -36,12 +37,12 @@ export async function revisionAt(
   // Older cluster versions timestamp changes with the state machine's clock instead of the wall clock, so resolve
   // relative times ("5 minutes ago") against the state machine's clock. It may be ahead of the wall clock, but still
   // measures durations correctly.
-  const usesStoreClock = 'agoMs' in time && node.clusterVersion < clusterVersions.wallClock;
+  const usesStoreClock = 'agoMs' in time && node.summary.clusterVersion < clusterVersions.wallClock;
   // The timeline records jumps of the leader's wall clock only up to the last applied write batch. Extend it to the
   // present, in case the clock has jumped since.
   const timeline = advanceTimeline(
     view.timeline,
-    { revision: view.revision, timeMs: node.lastBatchMs },
+    { revision: view.revision, timeMs: node.summary.timeMs },
     usesStoreClock ? { timeMs: node.timeMs } : node,
   );
   const timeMs = 'agoMs' in time ? Math.max(timeline.wallMs - time.agoMs, 0) : time.timeMs;
@@ -57,7 +58,7 @@ export async function revisionAt(
   const found = await pacer.run(
     node.views.guard((track) => {
       track(...treesOf(view));
-      return resolveTime({ view, history: node.history, range }, interpretations);
+      return resolveTime({ view, history: node.read(permission).history, range }, interpretations);
     }),
   );
   if (found.type === 'resolved') return found.revision;

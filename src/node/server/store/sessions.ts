@@ -3,6 +3,7 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import { formatSessionName } from '../../kv/separate-sessions.ts';
+import type { Actor } from '../access/actor.ts';
 import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 
@@ -83,6 +84,7 @@ interface SessionSummary {
 /** Returns the most recently used sessions, for one user or for all. A limit of 0 means the maximum. */
 export async function latestSessions(
   node: LocalNode,
+  actor: Actor,
   user: string | undefined,
   limit: number,
 ): Promise<SessionList> {
@@ -91,7 +93,7 @@ export async function latestSessions(
   const slices = node.pacer.slices('call');
   let latest: ClientSession[] = [];
   let total = 0;
-  for (const session of node.sessions()) {
+  for (const session of node.read(actor).sessions()) {
     if (session.client.startsWith(prefix)) {
       total += 1;
       if (latest.push(session) >= 2 * listMax) latest = latestOf(latest, listMax);

@@ -3,11 +3,13 @@ import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseRef } from '../../kv/leases.ts';
+import type { Caller } from '../access/caller.ts';
 import type { LeaseHolders } from '../activity/lease-holders.ts';
 import type { Origin } from '../activity/origin.ts';
 import type { AuditRecorder } from '../audit.ts';
+import type { CallRecorder } from '../grpc/call-recorder.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { Caller, KeyAccess } from './key-access.ts';
+import type { KeyAccess, StoreCall } from './key-access.ts';
 import { type AccessResult, auditAccesses } from './key-audit.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
@@ -31,10 +33,9 @@ interface Dependencies {
   readonly holders: LeaseHolders;
 }
 
-interface Renewer extends Caller {
+interface Renewer extends StoreCall {
   /** A `performance.now()` time. */
   readonly deadline: number;
-  restartTimer(): void;
 }
 
 /** The audit entry for a lease revocation. A rejected revocation is recorded without keys. */
@@ -66,31 +67,31 @@ export class StoreLeases {
   }
 
   /** Renews a lease. Rejects with NOT_FOUND or PERMISSION_DENIED. */
-  async keep(caller: Renewer, leaseId: number): Promise<Outcome<'lease'>> {
+  async keep(call: Renewer, leaseId: number): Promise<Outcome<'lease'>> {
     const { node, writes, holders } = this.#deps;
-    const { user, origin } = caller;
-    const known = node.lease(leaseId);
-    if (known) await this.#awaitRound(caller, known);
-    if ((await this.#findOwned(user, leaseId)) === undefined) throw leaseNotFound();
+    const { caller } = call;
+    const known = node.read(caller).lease(leaseId);
+    if (known) await this.#awaitRound(call, known);
+    if ((await this.#findOwned(caller, leaseId)) === undefined) throw leaseNotFound();
     const outcome = await writes.propose(caller, { type: 'keepLease', leaseId });
-    holders.note(leaseId, origin);
+    holders.note(leaseId, caller.origin);
     return expectOutcome(outcome, 'lease');
   }
 
-  async #awaitRound(caller: Renewer, lease: Lease): Promise<void> {
+  async #awaitRound({ caller, record, deadline }: Renewer, lease: Lease): Promise<void> {
     const { node, holders } = this.#deps;
     const renewal = {
       peer: caller.peer,
       holder: holders.of(lease.id)?.peer,
       ttlMs: lease.ttlMs,
       remainingMs: this.remainingMs(lease),
-      timeoutMs: caller.deadline - performance.now(),
+      timeoutMs: deadline - performance.now(),
     };
     const round = this.#rounds.join(renewal, node.pacer.now());
     if (round === undefined) return;
     await round;
     // The wait is deliberate, so it must not show up as a slow request.
-    caller.restartTimer();
+    record.restartTimer();
   }
 
   /** Returns where a lease was last granted or renewed from, if that is known and the caller is an administrator. */
@@ -100,43 +101,47 @@ export class StoreLeases {
 
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND or PERMISSION_DENIED. */
   async revoke(
-    caller: Caller,
+    { caller, record }: StoreCall,
     leaseId: number,
     requestId?: RequestId | null,
   ): Promise<Outcome<'revoked'>> {
     const { node, writes, audit } = this.#deps;
-    const lease = await this.#findOwned(caller.user, leaseId).catch((error: unknown) => {
-      auditAccesses(audit, caller, [revocation], { error });
+    const lease = await this.#findOwned(caller, leaseId).catch((error: unknown) => {
+      auditAccesses(audit, record, [revocation], { error });
       throw error;
     });
     // With a request ID, continue even if the lease is gone. This may be a retry, in which case the state machine
     // returns the first attempt's outcome.
     if (lease === undefined && !requestId) throw leaseNotFound();
     const command = commandFor(caller.user, requestId, { type: 'revokeLease', leaseId } as const);
-    const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
+    const keys = audit.writes ? [...(node.read(caller).lease(leaseId)?.keys ?? [])] : [];
     try {
       const outcome = expectOutcome(await writes.propose(caller, command), 'revoked');
-      void this.#auditRevocation(caller, keys, outcome);
+      void this.#auditRevocation(record, keys, outcome);
       return outcome;
     } catch (error) {
-      void this.#auditRevocation(caller, keys, { error });
+      void this.#auditRevocation(record, keys, { error });
       throw error;
     }
   }
 
   /** Finds a lease by ID or alias. */
-  async find({ user }: Caller, name: number | string): Promise<Lease | undefined> {
+  async find(caller: Caller, name: number | string): Promise<Lease | undefined> {
     const { node, reads, permissions } = this.#deps;
     await reads.barrier();
-    const lease = node.lease(name);
-    return lease && permissions.canView(user, lease) ? lease : undefined;
+    const lease = node.read(caller).lease(name);
+    return lease && permissions.canView(caller.user, lease) ? lease : undefined;
   }
 
-  async list({ user }: Caller, limit = Number.POSITIVE_INFINITY): Promise<Lease[]> {
+  async list(caller: Caller, limit = Number.POSITIVE_INFINITY): Promise<Lease[]> {
     const { node, reads, permissions } = this.#deps;
     await reads.barrier();
     return node.pacer.run(
-      takeMatching(node.leases(), (lease) => permissions.canView(user, lease), limit),
+      takeMatching(
+        node.read(caller).leases(),
+        (lease) => permissions.canView(caller.user, lease),
+        limit,
+      ),
     );
   }
 
@@ -153,21 +158,21 @@ export class StoreLeases {
   remainingMs({ expiresAtMs }: Lease): number {
     const { node } = this.#deps;
     // Older cluster versions have no separate lease clock, and expire leases by the store clock.
-    const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
-    const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
-    return Math.max(expiresAtMs - node.leaseClockMs - sinceBatchMs, 0);
+    const hasOwnClock = node.summary.clusterVersion >= clusterVersions.etcd;
+    const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.summary.timeMs;
+    return Math.max(expiresAtMs - node.summary.leaseClockMs - sinceBatchMs, 0);
   }
 
   /** Looks up a lease and checks that the user may revoke it. Undefined if it does not exist. */
-  async #findOwned(user: string, leaseId: number): Promise<Lease | undefined> {
+  async #findOwned(caller: Caller, leaseId: number): Promise<Lease | undefined> {
     const { node, reads, permissions } = this.#deps;
     // Wait until the local store is up to date, so that the permission check below also covers keys that were just
     // attached to the lease, even after a leader change.
     await reads.barrier();
-    const lease = node.lease(leaseId);
+    const lease = node.read(caller).lease(leaseId);
     if (lease === undefined) return undefined;
-    if (!permissions.isOwn(user, lease)) throw leaseNotFound();
-    await permissions.checkKeys(user, lease);
+    if (!permissions.isOwn(caller.user, lease)) throw leaseNotFound();
+    await permissions.checkKeys(caller.user, lease);
     return lease;
   }
 
@@ -176,7 +181,7 @@ export class StoreLeases {
    * keep up.
    */
   async #auditRevocation(
-    caller: Caller,
+    record: CallRecorder,
     keys: readonly ByteString[],
     result: AccessResult,
   ): Promise<void> {
@@ -185,7 +190,7 @@ export class StoreLeases {
       const uses = keys
         .slice(at, at + limits.auditedKeysMax)
         .map((key) => ({ ...revocation, keys: key }));
-      auditAccesses(this.#deps.audit, caller, uses, result);
+      auditAccesses(this.#deps.audit, record, uses, result);
     }
   }
 }

@@ -12,9 +12,10 @@ import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { usedRanges } from '../../kv/used-ranges.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
+import { type Actor, internal } from '../access/actor.ts';
 import { checkNotDiverged, compactedError, notRetainedError, removedNodeError } from '../errors.ts';
-import type { LocalNode } from '../local-node.ts';
-import type { Caller } from './key-access.ts';
+import { type LocalNode, viewAt } from '../local-node.ts';
+import type { StoreCall } from './key-access.ts';
 import { keyNotFound } from './outcomes.ts';
 import { TimeoutQueue, waitMs } from './timeout-queue.ts';
 
@@ -63,9 +64,7 @@ interface SharedBarrier {
   reads: number;
 }
 
-/** `reauthorize` is called after every wait, just before the data is read. */
-type Reader = Pick<Caller, 'peer' | 'memory' | 'reauthorize'>;
-type KeysView = Pick<StoreView, 'get' | 'revision'>;
+type Reader = Actor & Pick<StoreCall, 'memory'> & { readonly peer: string };
 type KeyTest = (key: ByteString) => boolean;
 type Pause = (ms: number) => Promise<void>;
 
@@ -97,9 +96,9 @@ export class StoreReads {
 
   async #getStaleOrPast(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     const { view, age } = consistency.revision
-      ? await this.view(consistency, rangeOfKey(key))
-      : { view: this.#node, age: this.#staleAge(consistency) };
-    return { ...requireItem(key, await this.#readKey(key, view, reader)), ...age };
+      ? await this.view(reader, consistency, rangeOfKey(key))
+      : { view: undefined, age: this.#staleAge(consistency) };
+    return { ...requireItem(key, await this.#readKey(key, reader, view)), ...age };
   }
 
   /** Like `lookUp`, but throws NOT_FOUND if the key does not exist. */
@@ -112,20 +111,26 @@ export class StoreReads {
 
   /** Reads a key, usually synchronously. Call after a read barrier. If the key has expired, waits for its deletion. */
   lookUp(key: ByteString, reader: Reader): LookupResult | Promise<LookupResult> {
-    reader.reauthorize();
     const node = this.#node;
-    const item = node.get(key);
+    const store = node.read(reader);
+    const item = store.get(key);
     const isOverdue =
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
     if (isOverdue)
-      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#readKey(key, node, reader));
+      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#readKey(key, reader));
     const capacity = item && this.#waitForCapacity(item.value.length, reader);
-    return capacity?.then(() => lookUpIn(node, key, reader)) ?? { item, revision: node.revision };
+    return capacity?.then(() => this.#lookUpIn(key, reader)) ?? { item, revision: store.revision };
   }
 
-  async #readKey(key: ByteString, view: KeysView, reader: Reader): Promise<LookupResult> {
-    await this.#waitForCapacity(view.get(key)?.value.length ?? 0, reader);
-    return lookUpIn(view, key, reader);
+  async #readKey(key: ByteString, reader: Reader, past?: StoreView): Promise<LookupResult> {
+    await this.#waitForCapacity(this.#lookUpIn(key, reader, past).item?.value.length ?? 0, reader);
+    return this.#lookUpIn(key, reader, past);
+  }
+
+  #lookUpIn(key: ByteString, reader: Reader, past?: StoreView): LookupResult {
+    const store = this.#node.read(reader);
+    const view = past ?? store;
+    return { item: view.get(key), revision: view.revision };
   }
 
   /**
@@ -139,18 +144,17 @@ export class StoreReads {
 
   /** Executes a read-only transaction without writing to the log. */
   async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
-    await this.#waitUntilReadable(consistency, usedRanges(query, this.#node));
+    await this.#waitUntilReadable(consistency, usedRanges(query, this.#node.read(reader)));
     const ranges = operationsOf(query).filter((part) => part.type === 'range');
     // Build the store view for the past revision in advance. The query would build it synchronously and block the event
     // loop.
     const old = ranges.find(({ revision }) => revision > 0);
-    if (old !== undefined) await this.#node.viewAt(old.revision);
+    if (old !== undefined) await viewAt(this.#node, reader, old.revision);
     const key = onlyKeyOf(query);
-    const bytes = key === undefined ? 0 : (this.#node.get(key)?.value.length ?? 0);
+    const bytes = key === undefined ? 0 : (this.#node.read(reader).get(key)?.value.length ?? 0);
     const capacity = this.#waitForCapacity(bytes, reader);
     if (capacity !== undefined) await capacity;
-    reader.reauthorize();
-    return this.#node.query(query);
+    return this.#node.read(reader).query(query);
   }
 
   /** Resolves when the ranges can be read at the requested consistency. Rejects with NO_LEADER or UNAVAILABLE. */
@@ -188,7 +192,9 @@ export class StoreReads {
   }
 
   #hasOverdue(ranges: readonly KeyRange[], timeMs: number): boolean {
-    return ranges.some(({ start, end }) => this.#node.hasOverdue(start, end, timeMs));
+    return ranges.some(({ start, end }) =>
+      this.#node.read(internal).hasOverdue(start, end, timeMs),
+    );
   }
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
@@ -214,33 +220,39 @@ export class StoreReads {
    * COMPACTED error mentions only keys that pass the `allowed` check.
    */
   async view(
+    actor: Actor,
     consistency: Consistency,
     range: KeyRange,
     allowed: KeyTest = () => true,
   ): Promise<ReadView> {
     if (!consistency.revision) {
       const age = await this.#waitUntilReadable(consistency, [range]);
-      return { view: this.#node.view(), age };
+      return { view: this.#node.read(actor).view(), age };
     }
     checkNotDiverged(this.#node);
     // Past revisions are identical on every node, so skip the read index if this node has the revision. This saves a
     // round trip per list page.
     const { isStale = false } = consistency;
-    const known = isStale ? undefined : await this.#node.viewAt(consistency.revision);
+    const known = isStale ? undefined : await viewAt(this.#node, actor, consistency.revision);
     if (known !== undefined) return { view: known, age: {} };
     const age = await this.#waitUntilReadable(consistency, []);
     const { revision, isKept } = consistency;
-    const isCompacted = revision < this.#node.history.compactedRevision;
+    const isCompacted = revision < this.#node.summary.history.compactedRevision;
     if (isKept && isCompacted)
-      return { view: await this.#retainedView(revision, range, allowed), age };
-    return { view: await this.#viewAt(revision, isStale), age };
+      return { view: await this.#retainedView(actor, revision, range, allowed), age };
+    return { view: await this.#viewAt(actor, revision, isStale), age };
   }
 
-  async #retainedView(revision: number, range: KeyRange, allowed: KeyTest): Promise<StoreView> {
+  async #retainedView(
+    actor: Actor,
+    revision: number,
+    range: KeyRange,
+    allowed: KeyTest,
+  ): Promise<StoreView> {
     const node = this.#node;
     const view = await node.pacer.run(
       node.views.guard((track) =>
-        retainedViewAt(node.view(), range, revision, { isRelevant: allowed, track }),
+        retainedViewAt(node.read(actor).view(), range, revision, { isRelevant: allowed, track }),
       ),
     );
     if ('forgotten' in view) throw notRetainedError(node, view.forgotten, `revision ${revision}`);
@@ -277,7 +289,7 @@ export class StoreReads {
     if (this.#hasCaughtUp() && leaderContactMs !== undefined) {
       return Math.max(leaderContactMs, lagMs);
     }
-    const lastBatchMs = this.#node.view().timeline.wallMs;
+    const lastBatchMs = this.#node.read(internal).view().timeline.wallMs;
     if (leader === undefined && lastBatchMs > 0) {
       // The last write's timestamp may come from another node's clock. To guard against clock skew, use this node's
       // uptime as the minimum age, since the node has not caught up since it started.
@@ -292,8 +304,8 @@ export class StoreReads {
     );
   }
 
-  async #viewAt(revision: number, isStale: boolean): Promise<StoreView> {
-    const view = await this.#node.viewAt(revision);
+  async #viewAt(actor: Actor, revision: number, isStale: boolean): Promise<StoreView> {
+    const view = await viewAt(this.#node, actor, revision);
     if (view !== undefined) return view;
     const current = this.#node.status().revision;
     if (revision <= current) throw compactedError(this.#node, revision);
@@ -329,11 +341,6 @@ export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   const [only] = success;
   if (only?.type !== 'range' || success.length + failure.length > 1) return undefined;
   return only.revision === 0 && isOneKey(only) ? only.start : undefined;
-}
-
-function lookUpIn(view: KeysView, key: ByteString, reader: Reader): LookupResult {
-  reader.reauthorize();
-  return { item: view.get(key), revision: view.revision };
 }
 
 /** @throws NOT_FOUND if the key does not exist */

@@ -2,9 +2,9 @@ import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { type KeyRange, rangeOfPrefix } from '../../kv/key-range.ts';
 import type { Rule, RuleSetting } from '../../kv/retention/retained-record.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { Caller } from './key-access.ts';
 import { expectOutcome, type Outcome } from './outcomes.ts';
 import { checkKeySize } from './store-limits.ts';
 import type { StoreReads } from './store-reads.ts';
@@ -26,10 +26,11 @@ export class StoreRetention {
   }
 
   /** Returns the rules that cover keys the caller may read. Admins see all rules. */
-  async rules({ user }: Caller): Promise<(Rule & { readonly bytes: number })[]> {
+  async rules(caller: Caller): Promise<(Rule & { readonly bytes: number })[]> {
     const { node, authorization, reads } = this.#deps;
     await reads.barrier();
-    const [{ rules, kept }, { policy }] = [node.retention, authorization];
+    const { user } = caller;
+    const [{ rules, kept }, { policy }] = [node.read(caller).retention, authorization];
     const seesAll = policy.allowsCluster(user, 'admin');
     return rules
       .filter(

@@ -13,6 +13,7 @@ import type { KeyRange } from '../../kv/key-range.ts';
 import { treesOf } from '../../kv/store-state.ts';
 import type { Reader } from '../../runtime/memory/pinned-views.ts';
 import type { Authorization } from '../access/authorization.ts';
+import type { Caller } from '../access/caller.ts';
 import type { ClientActivity } from '../activity/client-activity.ts';
 import type { AuditRecorder } from '../audit.ts';
 import { checkNotDiverged } from '../errors.ts';
@@ -21,13 +22,13 @@ import type { ClientMemory } from '../memory/client-memory.ts';
 import { UserSemaphore } from '../memory/user-semaphore.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import {
-  type Caller,
   type KeyAccess,
   keyAccessesOf,
   type NamedRange,
   rangeAccessOf,
   readAccessOf,
   revealsData,
+  type StoreCall,
 } from './key-access.ts';
 import { type AccessResult, auditAccesses, auditsKeys } from './key-audit.ts';
 import {
@@ -88,8 +89,7 @@ export interface WatchPermit extends Disposable {
 
 /**
  * The store interface shared by all APIs. Each method checks permissions, then limits, runs the operation and audits
- * the result. The API layers only translate messages and errors. A read that has waited is authorized again when it takes
- * its data, so that the rules are never older than the data.
+ * the result. The API layers only translate messages and errors.
  */
 export class StoreService {
   readonly node: LocalNode;
@@ -150,15 +150,15 @@ export class StoreService {
    * Authorizes and validates an operation without running it. Rejections are audited.
    * @throws PERMISSION_DENIED, or a validation error from `checkOperation`
    */
-  admit(caller: Caller, operation: TransactionOperation): readonly KeyAccess[] {
+  admit(call: StoreCall, operation: TransactionOperation): readonly KeyAccess[] {
     const uses = keyAccessesOf(operation);
     try {
-      this.#authorize(caller, uses);
+      this.#authorize(call, uses);
       checkOperation(operation);
       return uses;
     } catch (error) {
-      this.#use(caller, uses);
-      auditAccesses(this.#audit, caller, uses, { error });
+      this.#use(call, uses);
+      auditAccesses(this.#audit, call.record, uses, { error });
       throw error;
     }
   }
@@ -168,13 +168,13 @@ export class StoreService {
    * the audit log records the operation as failed.
    */
   async prepare<Result>(
-    caller: Caller,
+    call: StoreCall,
     operation: TransactionOperation,
     work: () => Promise<Result>,
   ): Promise<Result> {
-    this.admit(caller, operation);
+    this.admit(call, operation);
     return work().catch((error: unknown) => {
-      auditAccesses(this.#audit, caller, keyAccessesOf(operation), { error });
+      auditAccesses(this.#audit, call.record, keyAccessesOf(operation), { error });
       throw error;
     });
   }
@@ -183,60 +183,58 @@ export class StoreService {
    * Reads a key. Throws if `admit` rejects the read. Rejects with NOT_FOUND, or if this node cannot provide the
    * requested consistency.
    */
-  get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
-    return this.#get(caller, key, (reader) => this.#reads.get(key, consistency, reader));
+  get(call: StoreCall, key: ByteString, consistency: Consistency): Promise<Found> {
+    return this.#get(call, key, (reader) => this.#reads.get(key, consistency, reader));
   }
 
   /** Reads a key linearizably, like `get`, but does not treat a missing key as an error. */
-  lookUp(caller: Caller, key: ByteString): Promise<LookupResult> {
+  lookUp(call: StoreCall, key: ByteString): Promise<LookupResult> {
     const reads = this.#reads;
-    return this.#get(caller, key, (reader) =>
-      reads.barrier().then(() => reads.lookUp(key, reader)),
-    );
+    return this.#get(call, key, (reader) => reads.barrier().then(() => reads.lookUp(key, reader)));
   }
 
   /** Returns a reader that shares one barrier across many linearizable gets. If the barrier fails, they all fail. */
-  reader(caller: Caller): Promise<KeyReader> {
+  reader(call: StoreCall): Promise<KeyReader> {
     return this.#reads.barrier().then(
       (): KeyReader => (key) =>
-        this.#get(caller, key, (reader) => this.#reads.getCurrent(key, reader)),
+        this.#get(call, key, (reader) => this.#reads.getCurrent(key, reader)),
       (error: unknown): KeyReader =>
         (key) =>
-          this.#get(caller, key, () => Promise.reject(error)),
+          this.#get(call, key, () => Promise.reject(error)),
     );
   }
 
   /** Calls `send` with a consistent view of the range, filtered to the keys that the caller may read. */
   async list<Result>(
-    caller: Caller,
+    call: StoreCall,
     { range, consistency = {}, reader }: ListRequest,
     send: (listing: Listing) => Promise<Result>,
   ): Promise<Result> {
     const uses = [rangeAccessOf(range)];
-    this.#use(caller, uses);
+    this.#use(call, uses);
     try {
-      const permission = new ReadPermission(this.#authorization, caller, range, 'omit');
-      permission.check();
-      using _slot = await this.lists.takeOrWait(caller.user);
-      const read = await this.#reads.view(consistency, range, (key) => permission.allows(key));
-      permission.check();
+      const permission = new ReadPermission(this.#authorization, call.caller, range, 'omit');
+      permission.reauthorize();
+      using _slot = await this.lists.takeOrWait(call.caller.user);
+      const allows = (key: ByteString): boolean => permission.allows(key);
+      const read = await this.#reads.view(permission, consistency, range, allows);
       using _view = reader && this.node.views.read(treesOf(read.view), reader);
       const result = await send({ ...read, permission, pacer: this.node.pacer });
       // Otherwise, a list that has lost its permission halfway would look complete.
-      permission.check();
-      auditAccesses(this.#audit, caller, uses, {});
+      permission.reauthorize();
+      auditAccesses(this.#audit, call.record, uses, {});
       return result;
     } catch (error) {
-      auditAccesses(this.#audit, caller, uses, { error });
+      auditAccesses(this.#audit, call.record, uses, { error });
       throw error;
     }
   }
 
   /** Executes a read-only transaction. The caller must be allowed to read every key in its ranges. */
-  query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
+  query(call: StoreCall, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
-      const listener = this.#admitWrite(caller, query, { applied, failed });
-      const reader = new AdmittedOperation(caller, query, this.#authorization);
+      const listener = this.#admitWrite(call, query, { applied, failed });
+      const reader = new AdmittedOperation(call, query, this.#authorization);
       if (listener)
         this.#reads.query(query, consistency, reader).then(listener.applied, listener.failed);
     });
@@ -246,25 +244,25 @@ export class StoreService {
    * Executes a write and resolves with its outcome, even if the state machine rejected it (see outcomes.ts). Fails with
    * the errors of `admit` and `StoreWrites.propose`.
    */
-  write(caller: Caller, command: KeyCommand, sequence?: object): Promise<CommandOutcome> {
+  write(call: StoreCall, command: KeyCommand, sequence?: object): Promise<CommandOutcome> {
     return new Promise((applied, failed) =>
-      this.begin(caller, command, { applied, failed }, sequence),
+      this.begin(call, command, { applied, failed }, sequence),
     );
   }
 
   /** Callback version of `write`. Writes with the same `sequence` are applied in order. */
-  begin(caller: Caller, command: KeyCommand, listener: WriteListener, sequence?: object): void {
-    const guarded = revealsData(command) ? this.#withholding(caller, command, listener) : listener;
-    const admitted = this.#admitWrite(caller, command, guarded);
-    if (admitted) this.#writes.begin(caller.user, command, admitted, sequence);
+  begin(call: StoreCall, command: KeyCommand, listener: WriteListener, sequence?: object): void {
+    const guarded = revealsData(command) ? this.#withholding(call, command, listener) : listener;
+    const admitted = this.#admitWrite(call, command, guarded);
+    if (admitted) this.#writes.begin(call.caller, command, admitted, sequence);
   }
 
   /** Dry run of a range delete. Requires the same permissions, but is not audited. */
-  async dryRunDeleteRange(caller: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
-    this.#authorize(caller, keyAccessesOf(write));
-    using _slot = this.lists.take(caller.user);
-    const { view } = await this.#reads.view({}, write);
-    this.#authorize(caller, keyAccessesOf(write));
+  async dryRunDeleteRange(call: StoreCall, write: DeleteRangeWrite): Promise<CommandOutcome> {
+    this.#authorize(call, keyAccessesOf(write));
+    using _slot = this.lists.take(call.caller.user);
+    const admitted = new AdmittedOperation(call, write, this.#authorization);
+    const { view } = await this.#reads.view(admitted, {}, write);
     return {
       type: 'deleteRange',
       revision: view.revision,
@@ -273,21 +271,21 @@ export class StoreService {
   }
 
   /** Authorizes a watch on `watchHub`. Watches can run for days, so they are audited when they open. */
-  watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
-    const permission = new ReadPermission(this.#authorization, caller, range, forbidden);
+  watch(call: StoreCall, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
+    const permission = new ReadPermission(this.#authorization, call.caller, range, forbidden);
     const record = (error?: unknown): void =>
-      auditAccesses(this.#audit, caller, [readAccessOf('watch', range)], { error });
-    this.#use(caller, [readAccessOf('watch', range)]);
+      auditAccesses(this.#audit, call.record, [readAccessOf('watch', range)], { error });
+    this.#use(call, [readAccessOf('watch', range)]);
     try {
-      permission.check();
+      permission.reauthorize();
       checkNotDiverged(this.node);
-      const counted = this.countWatch(caller, range);
+      const counted = this.countWatch(call, range);
       record();
-      this.activity.watchRequested(caller, undefined);
+      this.activity.watchRequested(call.record, undefined);
       return { permission, failed: record, [Symbol.dispose]: counted[Symbol.dispose] };
     } catch (error) {
       record(error);
-      this.activity.watchRequested(caller, error instanceof MokvError ? error : {});
+      this.activity.watchRequested(call.record, error instanceof MokvError ? error : {});
       throw error;
     }
   }
@@ -296,9 +294,9 @@ export class StoreService {
    * Counts any call that waits for store changes as a watch, until the result is disposed.
    * @throws RESOURCE_EXHAUSTED at the watch limits
    */
-  countWatch(caller: Caller, range: KeyRange): Disposable {
-    const slot = this.#clients.addWatch(caller.user);
-    const listed = this.activity.watchOpened(caller, range);
+  countWatch(call: StoreCall, range: KeyRange): Disposable {
+    const slot = this.#clients.addWatch(call.caller.user);
+    const listed = this.activity.watchOpened(call.record, range);
     return {
       [Symbol.dispose]: () => {
         slot[Symbol.dispose]();
@@ -313,20 +311,21 @@ export class StoreService {
   }
 
   /** Returns the recorded outcome of one of the caller's requests, if it is still retained. */
-  async outcomeOf({ user }: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
-    const request = requestKeyOf(user, requestId);
+  async outcomeOf(caller: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
+    const request = requestKeyOf(caller.user, requestId);
     const fault = validateRequestKey(request);
     if (fault !== undefined) throw fault;
     await this.#reads.barrier();
-    return this.node.outcomeOf(request);
+    return this.node.read(caller).outcomeOf(request);
   }
 
   /** Lists the caller's sessions, or all users' sessions if the caller has the `observe` permission. */
-  async sessions({ user }: Caller, limit: number): Promise<SessionList> {
+  async sessions(caller: Caller, limit: number): Promise<SessionList> {
+    const { user } = caller;
     using _slot = this.lists.take(user);
     await this.#reads.barrier();
     const seesAll = this.#authorization.policy.allowsCluster(user, 'observe');
-    return await latestSessions(this.node, seesAll ? undefined : user, limit);
+    return await latestSessions(this.node, caller, seesAll ? undefined : user, limit);
   }
 
   /** Call after all requests have completed. */
@@ -336,19 +335,19 @@ export class StoreService {
   }
 
   /** Attributes keys to the caller. Called once per operation, when it runs or is rejected. */
-  #use(caller: Caller, uses: readonly KeyAccess[]): void {
-    caller.accesses = uses;
-    this.activity.keysUsed(caller, uses);
+  #use({ record }: StoreCall, uses: readonly KeyAccess[]): void {
+    record.accesses = uses;
+    this.activity.keysUsed(record, uses);
   }
 
-  #authorize(caller: Caller, uses: readonly KeyAccess[]): void {
+  #authorize({ caller }: StoreCall, uses: readonly KeyAccess[]): void {
     caller.reauthorize();
     checkAccesses(this.#authorization.policy, caller.user, uses);
   }
 
   /** A write that was proposed before a withdrawal may commit after it, but must not return what it has read. */
-  #withholding(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
-    const admitted = new AdmittedOperation(caller, command, this.#authorization);
+  #withholding(call: StoreCall, command: KeyCommand, listener: WriteListener): WriteListener {
+    const admitted = new AdmittedOperation(call, command, this.#authorization);
     return {
       applied: (outcome) => {
         try {
@@ -364,17 +363,17 @@ export class StoreService {
   }
 
   #get<Result extends LookupResult | Promise<LookupResult>>(
-    caller: Caller,
+    call: StoreCall,
     key: ByteString,
     read: (reader: AdmittedOperation) => Result,
   ): Result | Promise<Awaited<Result>> {
     const get = { type: 'get', key } as const;
-    this.#use(caller, this.admit(caller, get));
-    const reader = new AdmittedOperation(caller, get, this.#authorization);
+    this.#use(call, this.admit(call, get));
+    const reader = new AdmittedOperation(call, get, this.#authorization);
     if (!this.#audit.reads?.overlaps(key)) return read(reader);
     const found = (async (): Promise<Awaited<Result>> => await read(reader))();
     const record = (result: AccessResult): void =>
-      auditAccesses(this.#audit, caller, [readAccessOf('get', key)], result);
+      auditAccesses(this.#audit, call.record, [readAccessOf('get', key)], result);
     found.then(record, (error: unknown) => record({ error }));
     return found;
   }
@@ -384,29 +383,29 @@ export class StoreService {
    * rejected, reports the error to `listener` and returns undefined.
    */
   #admitWrite(
-    caller: Caller,
+    call: StoreCall,
     command: KeyCommand,
     listener: WriteListener,
   ): WriteListener | undefined {
     try {
-      this.#use(caller, this.admit(caller, command));
+      this.#use(call, this.admit(call, command));
     } catch (error) {
       listener.failed(error);
       return undefined;
     }
-    return auditsKeys(this.#audit) ? this.#withAudit(caller, command, listener) : listener;
+    return auditsKeys(this.#audit) ? this.#withAudit(call, command, listener) : listener;
   }
 
-  #withAudit(caller: Caller, command: KeyCommand, listener: WriteListener): WriteListener {
+  #withAudit(call: StoreCall, command: KeyCommand, listener: WriteListener): WriteListener {
     return {
       applied: (outcome) => {
         const error = outcomeToError(outcome);
         const result = !error && 'revision' in outcome ? outcome : { error };
-        auditAccesses(this.#audit, caller, keyAccessesOf(command, outcome), result);
+        auditAccesses(this.#audit, call.record, keyAccessesOf(command, outcome), result);
         listener.applied(outcome);
       },
       failed: (error) => {
-        auditAccesses(this.#audit, caller, keyAccessesOf(command), { error });
+        auditAccesses(this.#audit, call.record, keyAccessesOf(command), { error });
         listener.failed(error);
       },
     };

@@ -77,7 +77,7 @@ describe('StoreWrites', () => {
     const writes = new StoreWrites(node, limits, anyLease);
     const told: string[] = [];
     const begin = (name: string): void =>
-      writes.begin('a', set(name), {
+      writes.begin(callerNamed('a'), set(name), {
         applied: () => told.push(`${name} applied`),
         failed: (error) => told.push(`${name} ${error instanceof MokvError ? error.code : error}`),
       });

@@ -11,8 +11,9 @@ import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
+import { internal } from '../access/actor.ts';
+import type { Caller } from '../access/caller.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { Caller } from './key-access.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { validateRequestKey } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
@@ -84,25 +85,23 @@ export class StoreWrites {
   }
 
   /**
-   * Reauthorizes the caller and proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached,
-   * OUTCOME_UNKNOWN on timeout, or any error from `LocalNode.propose`.
+   * Proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached,
+   * OUTCOME_UNKNOWN on timeout, or any error from `LocalNode.submit`.
    */
-  propose(caller: Pick<Caller, 'user' | 'reauthorize'>, command: Command): Promise<CommandOutcome> {
-    return new Promise((applied, failed) => {
-      caller.reauthorize();
-      this.begin(caller.user, command, { applied, failed });
-    });
+  propose(caller: Caller, command: Command): Promise<CommandOutcome> {
+    return new Promise((applied, failed) => this.begin(caller, command, { applied, failed }));
   }
 
   /**
-   * Callback version of `propose`, for an authorized write. A rejected write calls the listener synchronously. Writes
+   * Callback version of `propose`. A write beyond a limit calls the listener synchronously. Writes
    * with the same `sequence` are applied in order.
    */
-  begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
+  begin(caller: Caller, command: Command, listener: WriteListener, sequence?: object): void {
+    const { user } = caller;
     const writes = this.#inFlightByUser.get(user) ?? { user, count: 0 };
     const rejection =
       (command.request && validateRequestKey(command.request)) ??
-      this.#checkLimits(writes, command);
+      this.#checkLimits(caller, writes, command);
     if (rejection !== undefined) {
       listener.failed(rejection);
       return;
@@ -119,7 +118,7 @@ export class StoreWrites {
       this.#completed.push({ writes, wait, error, outcome });
     };
     const signed = command.user ? command : { user: byteStringOfText(user), ...command };
-    this.#node.submit(signed, onDone, sequence);
+    this.#node.submit(caller, signed, onDone, sequence);
   }
 
   /** Call after all writes have completed. */
@@ -127,7 +126,11 @@ export class StoreWrites {
     this.#waits.close();
   }
 
-  #checkLimits({ user, count: userInFlight }: UserWrites, command: Command): MokvError | undefined {
+  #checkLimits(
+    caller: Caller,
+    { user, count: userInFlight }: UserWrites,
+    command: Command,
+  ): MokvError | undefined {
     if (!this.#node.hasStore) return loadingSnapshotError({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
       return overloadError(`${this.#inFlight} writes are already waiting to commit`, tryLater);
@@ -140,8 +143,8 @@ export class StoreWrites {
     const isAdding = addedBytes(this.#node, command) > 0;
     return (
       (isAdding ? this.#node.quota.checkGrowth(this.#addingBytes) : undefined) ??
-      checkRetainedDeletions(this.#node, command) ??
-      this.#leases.checkAttach(user, command)
+      checkRetainedDeletions(this.#node, caller, command) ??
+      this.#leases.checkAttach(caller, command)
     );
   }
 
@@ -175,10 +178,12 @@ function addedBytes(node: LocalNode, command: Command | TransactionOperation): n
   switch (command.type) {
     case 'set':
       return command.key.length + command.value.length;
-    case 'touch':
-      return node.retention.ruleOf(command.key)
-        ? command.key.length + (node.get(command.key)?.value.length ?? 0)
+    case 'touch': {
+      const store = node.read(internal);
+      return store.retention.ruleOf(command.key)
+        ? command.key.length + (store.get(command.key)?.value.length ?? 0)
         : 0;
+    }
     case 'grantLease':
       return 1;
     case 'txn':
@@ -188,11 +193,17 @@ function addedBytes(node: LocalNode, command: Command | TransactionOperation): n
   }
 }
 
-function checkRetainedDeletions(node: LocalNode, command: Command): MokvError | undefined {
-  if (command.type === 'set' || node.retention.rules.length === 0) return undefined;
+function checkRetainedDeletions(
+  node: LocalNode,
+  caller: Caller,
+  command: Command,
+): MokvError | undefined {
+  if (command.type !== 'txn' && command.type !== 'deleteRange') return undefined;
+  const store = node.read(caller);
+  if (store.retention.rules.length === 0) return undefined;
   const keys = (command.type === 'txn' ? operationsOf(command) : [command])
-    .flatMap((step) => (step.type === 'deleteRange' ? node.retention.partsOf(step) : []))
-    .reduce((sum, { start, end }) => sum + node.view().count(start, end), 0);
+    .flatMap((step) => (step.type === 'deleteRange' ? store.retention.partsOf(step) : []))
+    .reduce((sum, { start, end }) => sum + store.view().count(start, end), 0);
   if (keys <= retainedDeletionsMax) return undefined;
   const message = `cannot delete ${keys} keys with retained versions in one request: the maximum is ${retainedDeletionsMax}`;
   return new MokvError('INVALID_ARGUMENT', message, {

@@ -30,7 +30,7 @@ export class LargeRevision {
   pinFor(watch: Recipient): Disposable | undefined {
     const node = this.#node;
     const { revision, events } = this.change;
-    if (revision > node.history.compactedRevision) return undefined;
+    if (revision > node.summary.history.compactedRevision) return undefined;
     this.#recipients.add(watch);
     this.#held ??= node.views.read(
       events.parts.flatMap((part) => ('removed' in part ? [part.removed] : [])),

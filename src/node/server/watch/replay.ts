@@ -1,5 +1,6 @@
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
+import { internal } from '../access/actor.ts';
 import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';
@@ -94,7 +95,8 @@ function* readHistory(node: LocalNode, first: number, last: number): Generator<R
  * the history, which would keep it in memory after the store is replaced.
  */
 function changeAt(node: LocalNode, revision: number): RevisionChange {
-  const { history } = node;
+  // Like live events, these are authorized when the watch sends them.
+  const { history } = node.read(internal);
   if (revision <= history.compactedRevision) throw compactedError(node, revision);
   return { revision, events: history.eventsAt(revision) };
 }

@@ -5,6 +5,7 @@ import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { Store } from '../../kv/store.ts';
+import { internal } from '../access/actor.ts';
 import { namedRange } from '../store/key-access.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { Watch, WatchEncoder } from './watch.ts';
@@ -210,7 +211,7 @@ class Reader implements WatchEncoder {
   #room: PromiseWithResolvers<void> | undefined;
 
   constructor(hub: WatchHub, prefix: string, first: number) {
-    this.watch = hub.open(namedRange({ prefix }), first, this);
+    this.watch = hub.open({ ...internal, range: namedRange({ prefix }) }, first, this);
   }
 
   pause(): this {

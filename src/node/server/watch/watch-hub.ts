@@ -9,7 +9,7 @@ import type { LocalNode } from '../local-node.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
 import { LargeRevision } from './large-revision.ts';
 import { RangeIndex } from './range-index.ts';
-import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
+import { Watch, type WatchEncoder, type Watcher, type WatchHost } from './watch.ts';
 
 const limits = {
   /** How often the hub checks the node's status and polls each watch. */
@@ -60,7 +60,7 @@ export class WatchHub {
     this.#node = node;
     this.#live = new SendQueue(node.pacer, () => 'call');
     this.#replays = new SendQueue(node.pacer, (watch) =>
-      this.priorityAt(watch.replayRevision ?? node.revision),
+      this.priorityAt(watch.replayRevision ?? node.summary.revision),
     );
     this.#host = {
       node,
@@ -74,12 +74,12 @@ export class WatchHub {
   }
 
   /**
-   * Streams every change in the range to the encoder, starting at `firstRevision`. Delivery begins after this call
+   * Streams every change in the watcher's range to the encoder, starting at `firstRevision`. Delivery begins after this call
    * returns.
    */
-  open(range: KeyRange, firstRevision: number, encoder: WatchEncoder): Watch {
+  open(watcher: Watcher, firstRevision: number, encoder: WatchEncoder): Watch {
     this.#following ??= this.#follow();
-    const watch = new Watch(this.#host, range, firstRevision, encoder);
+    const watch = new Watch(this.#host, watcher, firstRevision, encoder);
     this.#watches.add(watch);
     return watch;
   }
@@ -97,7 +97,7 @@ export class WatchHub {
    * revision out of the history, and the watch could not resume on another node.
    */
   needsProgress(knownRevision: number): boolean {
-    const { revision, history } = this.#node;
+    const { revision, history } = this.#node.summary;
     const quietMax = limits.quietShareMax * (revision - history.compactedRevision);
     return history.compactedRevision > 0 && revision - knownRevision > quietMax;
   }
@@ -131,11 +131,11 @@ export class WatchHub {
    * unless they are so far behind that their events may soon be compacted.
    */
   priorityAt(revision: number): Priority {
-    return this.#node.revision - revision >= limits.farBehindRevisions ? 'call' : 'bulk';
+    return this.#node.summary.revision - revision >= limits.farBehindRevisions ? 'call' : 'bulk';
   }
 
   #follow(): Disposable {
-    this.#revision = this.#node.revision;
+    this.#revision = this.#node.summary.revision;
     const unfollow = this.#node.followChanges({
       changed: (changes) => {
         for (const change of changes) this.#onChanged(change);
@@ -197,7 +197,7 @@ export class WatchHub {
       group.endBatch();
       for (const watch of group.members) watch.missed(this.#revision + 1);
     }
-    this.#revision = this.#node.revision;
+    this.#revision = this.#node.summary.revision;
   }
 
   async #poll(): Promise<void> {

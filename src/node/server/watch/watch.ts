@@ -1,5 +1,6 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
+import type { Actor } from '../access/actor.ts';
 import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { EventBatch } from './event-batch.ts';
@@ -34,6 +35,11 @@ export interface WatchEncoder {
    * Called when the watch cannot continue on this node. COMPACTED means the next events are no longer in the history.
    */
   end(reason: unknown): void;
+}
+
+/** Who watches which range. It is reauthorized before each batch, and at each poll. */
+export interface Watcher extends Actor {
+  readonly range: KeyRange;
 }
 
 /** The hub operations that a watch depends on. */
@@ -72,6 +78,7 @@ export class Watch implements Disposable {
   /** Set if the node was stale when the watch started. The client is notified even if the node has since recovered. */
   readonly behindAtStart: MokvError | undefined;
   readonly #host: WatchHost;
+  readonly #watcher: Watcher;
   readonly #encoder: WatchEncoder;
   #first: Queued | undefined;
   #last: Queued | undefined;
@@ -84,9 +91,10 @@ export class Watch implements Disposable {
   #isScheduled = false;
   #isClosed = false;
 
-  constructor(host: WatchHost, range: KeyRange, firstRevision: number, encoder: WatchEncoder) {
+  constructor(host: WatchHost, watcher: Watcher, firstRevision: number, encoder: WatchEncoder) {
     this.#host = host;
-    this.range = range;
+    this.#watcher = watcher;
+    this.range = watcher.range;
     this.firstRevision = firstRevision;
     this.#encoder = encoder;
     this.behindAtStart = host.behind();
@@ -101,7 +109,9 @@ export class Watch implements Disposable {
 
   /** Whether the watch has sent every change up to the node's revision and will continue with the next one. */
   get isCaughtUp(): boolean {
-    return !(this.isDue || this.#isClosed) && this.firstRevision <= this.#host.node.revision + 1;
+    return (
+      !(this.isDue || this.#isClosed) && this.firstRevision <= this.#host.node.summary.revision + 1
+    );
   }
 
   /** The revision the current replay has reached. Undefined unless a replay is at the head of the queue. */
@@ -129,8 +139,8 @@ export class Watch implements Disposable {
   missed(revision: number): void {
     const { node } = this.#host;
     const first = Math.max(revision, this.firstRevision);
-    if (first > node.revision) return;
-    this.#push(Replay.fromHistory(node, this.range, first, node.revision));
+    if (first > node.summary.revision) return;
+    this.#push(Replay.fromHistory(node, this.range, first, node.summary.revision));
   }
 
   /**
@@ -176,7 +186,8 @@ export class Watch implements Disposable {
     const next = this.#first?.changes;
     const due = Math.max(next?.revision ?? Number.POSITIVE_INFINITY, this.firstRevision);
     try {
-      if (due <= node.history.compactedRevision && this.#encoder.isStalled()) {
+      this.#watcher.reauthorize();
+      if (due <= node.summary.history.compactedRevision && this.#encoder.isStalled()) {
         throw compactedError(node, due);
       }
       this.#encoder.poll(next instanceof Replay ? undefined : (behind ?? this.behindAtStart));
@@ -263,6 +274,7 @@ export class Watch implements Disposable {
   }
 
   #send(batch: EventBatch): void {
+    this.#watcher.reauthorize();
     const first = this.firstRevision;
     const isEarly = batch.events.length > 0 && batch.revision < first;
     this.#encoder.send(isEarly ? batch.filter(({ revision }) => revision >= first) : batch);

@@ -4,14 +4,15 @@ import { scaledRuns } from '../../../../../test/support/run-length.ts';
 import { mokv } from '../../../../api/gen/messages.js';
 import { modelText } from '../../../../pki/default-acl.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
+import { Store } from '../../../kv/store.ts';
 import {
   encodedSubjectsBytes,
-  noSubjects,
   readSubject,
   type SubjectChange,
   withSubjectChange,
 } from '../../../kv/subjects.ts';
 import { noTrust } from '../../../kv/trust.ts';
+import { summarizeStore } from '../../../replica/store-summary.ts';
 import { compilePolicy } from '../policy.ts';
 import { ClusterUsers } from './cluster-users.ts';
 import { ConnectionUsers } from './connection-users.ts';
@@ -21,7 +22,13 @@ const secrets = ['1', '2', 'password'];
 
 function createNode() {
   const freshness = { lagMs: 0, isStale: false, isCurrent: true };
-  return { id: 'n1', leader: undefined, isDiverged: false, freshness, subjects: noSubjects };
+  return {
+    id: 'n1',
+    leader: undefined,
+    isDiverged: false,
+    freshness,
+    summary: { ...summarizeStore(new Store()) },
+  };
 }
 type Node = ReturnType<typeof createNode>;
 
@@ -37,7 +44,7 @@ async function usersOf(node: Node): Promise<ClusterUsers> {
 
 function apply(node: Node, change: Partial<SubjectChange>): void {
   const none = { version: 0, loginKey: 'key', name: '', subject: undefined };
-  node.subjects = withSubjectChange(node.subjects, { ...none, ...change });
+  node.summary.subjects = withSubjectChange(node.summary.subjects, { ...none, ...change });
 }
 
 function decisionsOf(users: ClusterUsers) {
@@ -80,9 +87,9 @@ it('decides the same after any changes as a node that starts from the result', a
         node.freshness.isStale = isStale;
         expect(decisionsOf(users)).toEqual(decisionsOf(await usersOf(node)));
         const encoded = mokv.v1.StoredSubjects.encode({
-          subjects: [...node.subjects.byName.values()],
+          subjects: [...node.summary.subjects.byName.values()],
         });
-        expect(encodedSubjectsBytes(node.subjects)).toBe(encoded.finish().length);
+        expect(encodedSubjectsBytes(node.summary.subjects)).toBe(encoded.finish().length);
       }
     }),
     { numRuns: scaledRuns(100) },
@@ -104,7 +111,7 @@ it('rebuilds nothing for a trust change, and nothing of one user for a change to
     reads = 0;
     apply(node, change);
     decisionsOf(users);
-    encodedSubjectsBytes(node.subjects);
+    encodedSubjectsBytes(node.summary.subjects);
     return reads;
   };
   expect(readsAfter({ name: 'al', subject })).toBeGreaterThan(0);

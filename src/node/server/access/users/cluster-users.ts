@@ -3,8 +3,8 @@ import { sha256Of } from '../../../../shared/sha256.ts';
 import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { noTrust, type Trust } from '../../../kv/trust.ts';
-import type { AuditedCaller } from '../../audit.ts';
 import type { LocalNode } from '../../local-node.ts';
+import { type AuthContext, nameInCertificate } from '../authentication.ts';
 import type { Authorization } from '../authorization.ts';
 import type { Policy } from '../policy.ts';
 import { RejectedCredential } from '../rejected-credential.ts';
@@ -20,7 +20,7 @@ export const credentialReasons = {
   password: 'wrong-password',
 } as const;
 
-type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'subjects' | 'freshness' | 'isDiverged'>;
+type UsersNode = Pick<LocalNode, 'id' | 'leader' | 'summary' | 'freshness' | 'isDiverged'>;
 
 /**
  * This node's view of cluster users and roles. Merges their rules with the policy file and verifies their credentials.
@@ -61,7 +61,7 @@ export class ClusterUsers {
   }
 
   get #isSwitchedOn(): boolean {
-    return this.#node.subjects.trust.acceptsTokens || this.#logged().acceptsTokens;
+    return this.#node.summary.subjects.trust.acceptsTokens || this.#logged().acceptsTokens;
   }
 
   /**
@@ -71,7 +71,7 @@ export class ClusterUsers {
    */
   get policy(): Policy {
     const file = this.#files.policy;
-    const { byName } = this.#node.subjects;
+    const { byName } = this.#node.summary.subjects;
     if (byName.size === 0) return file;
     const isWhole = this.#wasFresh || this.#checkFreshness();
     const last = this.#merged;
@@ -97,13 +97,13 @@ export class ClusterUsers {
   check(user: string): void {
     const { policy: file } = this.#files;
     if (file.isInFile(user)) {
-      if (this.#node.subjects.byName.size === 0) return;
+      if (this.#node.summary.subjects.byName.size === 0) return;
       if (this.has(user)) this.#checkFreshness();
       if (!this.policy.mayBeStaleFor(user) || file.hasGrant(user)) return;
     }
     const stalenessError = this.stalenessError();
     if (stalenessError !== undefined) throw stalenessError;
-    if (!this.#node.subjects.byName.get(user)?.isRole) return;
+    if (!this.#node.summary.subjects.byName.get(user)?.isRole) return;
     throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, not a user`, {
       hint: `use a user certificate: mokv user add NAME --role ${user} --out FILE`,
     });
@@ -128,29 +128,28 @@ export class ClusterUsers {
   findCredential(header: string): Credential | undefined {
     const text = header.trim().replace(/^Bearer +/i, '');
     return this.#credentials.find(
-      this.#node.subjects,
-      verifyLoginToken(this.#node.subjects, text)?.passwordHash ?? sha256Of(text),
+      this.#node.summary.subjects,
+      verifyLoginToken(this.#node.summary.subjects, text)?.passwordHash ?? sha256Of(text),
     );
   }
 
   /** Whether any user has a token or password with this hash. */
   hasCredential(hash: string): boolean {
-    return this.#credentials.find(this.#node.subjects, hash) !== undefined;
+    return this.#credentials.find(this.#node.summary.subjects, hash) !== undefined;
   }
 
-  /** Returns an error if a credential that authenticated a call, here or on a follower, has been revoked. */
-  checkRevoked(
-    user: string,
-    auth: AuditedCaller['auth'],
-    isForwarded: boolean,
-  ): MokvError | undefined {
-    const { token, sslPeerCertificate: certificate } = auth;
-    if (token === undefined) return certificate && this.revoked.check(user, certificate);
+  /** Returns an error if any credential that a call presented, here or to a follower, has been revoked. */
+  checkRevoked(user: string, auth: AuthContext): MokvError | undefined {
+    const { token, sslPeerCertificate: certificate } = auth.forwarded?.auth ?? auth;
+    // With a token, the certificate may name another user, or none.
+    const owner = certificate && token ? (nameInCertificate(certificate) ?? '') : user;
+    const revoked = certificate && this.revoked.check(owner, certificate);
+    if (revoked !== undefined || token === undefined) return revoked;
     // Retryable, because the client may have a new token, and a new leader may not have applied this one's creation.
     if (token.needsSwitch && !this.#isSwitchedOn)
       return new MokvError('UNAVAILABLE', 'tokens are disabled');
     if (this.hasCredential(token.hash)) return undefined;
-    const reason = isForwarded
+    const reason = auth.forwarded
       ? 'the leader does not recognize the token'
       : this.#removalOf(user, token.id);
     return new MokvError('UNAVAILABLE', reason, { hint: 'retry with a valid credential' });
@@ -164,7 +163,7 @@ export class ClusterUsers {
   }
 
   #removalOf(user: string, id: string): string {
-    if (!this.#node.subjects.byName.has(user)) return `user "${user}" was removed`;
+    if (!this.#node.summary.subjects.byName.has(user)) return `user "${user}" was removed`;
     return id === passwordId
       ? `the password of "${user}" has changed`
       : `the token ${id} was revoked`;
@@ -180,7 +179,7 @@ export class ClusterUsers {
   ): Promise<string | undefined> {
     const stalenessError = this.stalenessError();
     if (stalenessError !== undefined) throw stalenessError;
-    const { subjects } = this.#node;
+    const { subjects } = this.#node.summary;
     const user = subjects.byName.get(attempt.name);
     const isValid = await this.passwords.verify(attempt, user?.passwordHash ?? '', caller);
     return isValid && user ? createLoginToken(subjects, user) : undefined;
@@ -188,7 +187,8 @@ export class ClusterUsers {
 
   /** The error for a failed `logIn`. An unknown name is not audited, in case it is a misplaced password. */
   loginError(user: string): MokvError {
-    const isKnown = this.#node.subjects.byName.has(user) || this.#files.policy.isInFile(user);
+    const isKnown =
+      this.#node.summary.subjects.byName.has(user) || this.#files.policy.isInFile(user);
     return new RejectedCredential(
       'login failed: invalid user name or password',
       isKnown ? { reason: 'wrong-password', user } : { reason: 'unknown-user' },

@@ -34,12 +34,12 @@ export function findRevocation(
 
 /** Checks client certificates against this node's copy of the cluster's revocations, however stale it is. */
 export class RevokedCertificates {
-  readonly #node: Pick<LocalNode, 'subjects'>;
+  readonly #node: Pick<LocalNode, 'summary'>;
   readonly #files: Pick<Authorization, 'policy'>;
   readonly #logged: () => Trust;
 
   constructor(
-    node: Pick<LocalNode, 'subjects'>,
+    node: Pick<LocalNode, 'summary'>,
     files: Pick<Authorization, 'policy'>,
     logged: () => Trust,
   ) {
@@ -50,12 +50,12 @@ export class RevokedCertificates {
 
   /** Changes identity whenever another certificate may have been revoked. */
   get version(): object {
-    return this.#node.subjects;
+    return this.#node.summary.subjects;
   }
 
   /** Returns the error for the certificate's holder, or undefined if it is not revoked. `user` may be empty. */
   check(user: string, certificate: Certificate): RejectedCredential | undefined {
-    const { subjects } = this.#node;
+    const { subjects } = this.#node.summary;
     const found =
       findRevocation(subjects, user, certificate) ??
       findRevocation({ byName: subjects.byName, trust: this.#logged() }, user, certificate);
@@ -71,7 +71,7 @@ export class RevokedCertificates {
   }
 
   #issueCommand(user: string): string {
-    if (this.#node.subjects.byName.has(user)) return `mokv user issue ${user} --out FILE`;
+    if (this.#node.summary.subjects.byName.has(user)) return `mokv user issue ${user} --out FILE`;
     return this.#files.policy.isInFile(user)
       ? `mokv cert client ${user} --force`
       : `mokv user add ${user} --read PREFIX/ --out FILE`;

@@ -4,7 +4,7 @@ import { MokvError } from '../../../../shared/errors.ts';
 import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import { invalid } from '../../errors.ts';
 import { throwResponseLost } from '../../memory/call-memory.ts';
-import type { Caller } from '../../store/key-access.ts';
+import type { StoreCall } from '../../store/key-access.ts';
 import { itemBytesOf, resultBytesOf, txnTooLarge } from '../responses.ts';
 import { type ExecutorFactory, executeAll } from './operation-executor.ts';
 
@@ -30,7 +30,7 @@ export async function runBatch(
 
 /** Resolves with the response once there is memory to encode it. */
 export async function batchResponse(
-  { memory }: Caller,
+  { memory }: StoreCall,
   results: mokv.v1.IOperationResult[],
 ): Promise<mokv.v1.IBatchResponse> {
   const bytes = results.reduce((sum, result) => sum + resultBytesOf(result), 0);

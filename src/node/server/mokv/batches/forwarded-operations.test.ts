@@ -9,9 +9,10 @@ import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { allowAll, anonymousAuthentication } from '../../access/insecure-access.ts';
 import { ClientActivity } from '../../activity/client-activity.ts';
-import { Origin } from '../../activity/origin.ts';
+import { arrive } from '../../grpc/admission.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { type LeaderCalls, toFailureResult } from '../../grpc/leader-calls.ts';
+import { ServedCall } from '../../grpc/served-call.ts';
 import { StoreService } from '../../store/store-service.ts';
 import { executorFor, roundRpcs } from './forwarded-operations.ts';
 import { importKeys } from './import-keys.ts';
@@ -63,20 +64,20 @@ describe('an import whose node loses leadership', () => {
 
   /** The node applies its first `applied` writes, and `failure` decides on each later one. */
   async function imported(applied: number, failure: (number: number) => MokvError | undefined) {
-    const { leader, follower, leaderCalls, call, context } = await nodes({ refuses: [2, 3] });
+    const { leader, follower, leaderCalls, call, incoming, context } = await nodes({
+      refuses: [2, 3],
+    });
     follower.proposal = async (command) => {
       const error = follower.commands.length > applied && failure(follower.commands.length);
       if (error) throw error;
       return leader.apply(command);
     };
-    const direct = {
-      ...call,
-      clientRetries: true,
-      leaderCalls: undefined as LeaderCalls | undefined,
-      forceForwarding: () => Object.assign(direct, { leaderCalls }),
-    };
+    // mokv's client names its cluster, and routes to the leader itself.
+    incoming.clusterId = 'any';
     const requests = Readable.from([{ items, ifAbsent: true }]);
-    const result = await importKeys(context, direct as never, requests).catch(({ code }) => code);
+    const result = await importKeys({ ...context, leaderCalls }, call, requests).catch(
+      ({ code }) => code,
+    );
     return { result, stored: [...leader.view().entries()].map(([key, { value }]) => key + value) };
   }
 
@@ -144,22 +145,22 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const served = new ForwardedCalls(roundRpcs(contextOf(leader)), gate);
   const leaderCalls: LeaderCalls = { execute: (call) => served.execute(call, undefined) };
   const context = contextOf(follower);
-  const call = {
-    method: keysService.pipeline.path,
-    ...callerNamed('anonymous'),
-    peer: '127.0.0.1:1',
-    leaderCalls,
-    memory: callMemory().connect('app'),
-    clientRetries: false,
-    deadline: Number.POSITIVE_INFINITY,
+  const incoming = {
     cancelled: false,
-    origin: new Origin('anonymous', '127.0.0.1:1', ''),
-    identity: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
+    clusterId: undefined as string | undefined,
+    memory: callMemory().connect('app'),
+    responseBytes: 0,
+    sendClusterId: () => {},
+    getDeadline: () => Number.POSITIVE_INFINITY,
+    getPeer: () => '127.0.0.1:1',
+    getAuthContext: () => ({}),
   };
+  const arrival = arrive({ ...gate, leaderCalls }, keysService.pipeline.path, incoming);
+  const call = new ServedCall(arrival, callerNamed('anonymous'));
   const executor = executorFor(context, call)((error) => expect.fail(String(error)));
   const run = async (operations: readonly mokv.v1.IOperation[]) =>
     (await executeAll(() => executor, operations)).map(
       ({ failure, get }) => failure?.code ?? Buffer.from(get?.value ?? 'done').toString(),
     );
-  return { leader, follower, leaderCalls, call, context, run };
+  return { leader, follower, leaderCalls, call, incoming, context, run };
 }

@@ -19,9 +19,9 @@ import {
   withRetry,
 } from '../../grpc/leader-calls.ts';
 import { limits as frameLimits } from '../../grpc/message-frames.ts';
-import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
+import { type Rpc, unary } from '../../grpc/rpc.ts';
+import type { ServedCall } from '../../grpc/served-call.ts';
 import type { LocalNode } from '../../local-node.ts';
-import type { Caller } from '../../store/key-access.ts';
 import { batchResponse, limitResults } from './batch.ts';
 import {
   type BatchContext,
@@ -47,13 +47,15 @@ const limits = {
   responseBytesMax: 64 * 1024 * 1024,
 } as const;
 
-type Call = Caller & Pick<ServedCall, 'leaderCalls' | 'clientRetries' | 'deadline' | 'cancelled'>;
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
 
 /** Returns the executor factory for a Batch, Pipeline or Import call. */
-export function executorFor(context: BatchContext, call: Call): ExecutorFactory {
-  const { leaderCalls } = call;
+export function executorFor(
+  context: BatchContext,
+  call: ServedCall,
+  leaderCalls = call.leaderCalls,
+): ExecutorFactory {
   const local: ExecutorFactory = (onFatalError) =>
     new OperationExecutor(context, call, onFatalError);
   if (leaderCalls === undefined) return local;
@@ -85,7 +87,7 @@ export function roundRpcs(context: BatchContext): Rpc[] {
 
 interface Route {
   readonly node: LocalNode;
-  readonly call: Call;
+  readonly call: ServedCall;
   readonly leaderCalls: LeaderCalls;
   readonly local: ExecutorFactory;
 }
@@ -161,7 +163,7 @@ class ForwardingExecutor implements Executor {
     try {
       return await callLeader(
         leaderCalls,
-        { ...keysService.batch, path: call.method },
+        { ...keysService.batch, path: call.record.method },
         { operations: sent },
         withRetry(call, {
           retrySafety: () => retrySafetyOf(sent, call),
@@ -193,7 +195,10 @@ function takeOneRequest(operations: readonly Operation[]): Operation[] {
  * a repeated get could see writes that follow it in the batch. A client that retries on its own gets OUTCOME_UNKNOWN
  * immediately and decides per operation.
  */
-function retrySafetyOf(operations: readonly Operation[], { clientRetries }: Call): RetrySafety {
+function retrySafetyOf(
+  operations: readonly Operation[],
+  { clientRetries }: ServedCall,
+): RetrySafety {
   const isSafe = operations.every((one) => (one.get ? clientRetries : requestIdOf(one)));
   return isSafe ? 'by id' : 'never';
 }

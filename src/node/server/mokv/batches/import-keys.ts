@@ -8,8 +8,8 @@ import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/co
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import type { Failure } from '../../../observability/operation-outcome.ts';
 import { pacing } from '../../../runtime/pacer/pacer.ts';
-import { leaderWait } from '../../grpc/leader-calls.ts';
-import type { ServedCall } from '../../grpc/rpc.ts';
+import { type LeaderCalls, leaderWait } from '../../grpc/leader-calls.ts';
+import type { ServedCall } from '../../grpc/served-call.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Reservation } from '../../memory/memory-queue.ts';
 import { type KeyAccess, keyAccessesOf } from '../../store/key-access.ts';
@@ -57,7 +57,7 @@ export async function importKeys(
   try {
     await forEachRequest(requests, async (request) => {
       // A dry run writes nothing but reads as much as a list, so it counts toward the user's limit on concurrent lists.
-      if (keys === undefined && request.dryRun) slot = context.store.lists.take(call.user);
+      if (keys === undefined && request.dryRun) slot = context.store.lists.take(call.caller.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
         if (!keys.add(item)) continue;
@@ -93,6 +93,8 @@ class KeyImport {
    * and skipped counts in the response to resume.
    */
   isSuspended = false;
+  /** Set if the keys are forwarded to the leader. */
+  #leaderCalls: LeaderCalls | undefined;
   #batch: SetWrite[] = [];
   #batchBytes = 0;
   #written = 0;
@@ -102,6 +104,7 @@ class KeyImport {
   constructor(context: BatchContext, call: ServedCall, first: mokv.v1.IImportRequest) {
     this.#context = context;
     this.#call = call;
+    this.#leaderCalls = call.leaderCalls;
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
     this.#isResumable = first.resumable ?? false;
@@ -117,7 +120,7 @@ class KeyImport {
    * @throws PERMISSION_DENIED or a validation error
    */
   add(item: mokv.v1.IImportedItem): boolean {
-    const write: SetDraft = toCommand(this.#call.user, this.#annotations, toSetWrite(item));
+    const write: SetDraft = toCommand(this.#call.caller.user, this.#annotations, toSetWrite(item));
     this.#context.store.admit(this.#call, write);
     if (this.#ifAbsent) write.condition = { absent: true };
     this.#batch.push(write);
@@ -128,8 +131,7 @@ class KeyImport {
   /** Concurrent imports already share log entries, and larger batches would only use up `writes-per-user-max`. */
   get #keysMax(): number {
     const isAlone =
-      this.#call.leaderCalls === undefined &&
-      this.#context.store.pendingWrites < pacing.bulkKeysMax;
+      this.#leaderCalls === undefined && this.#context.store.pendingWrites < pacing.bulkKeysMax;
     return isAlone ? limits.aloneKeysMax : pacing.bulkKeysMax;
   }
 
@@ -164,7 +166,9 @@ class KeyImport {
       performance.now() + waitMs,
     );
     for (let rest = batch; ; await delay(leaderWait.pauseMs)) {
-      const failures = await (call.leaderCalls ? this.#writeAtLeader(rest) : this.#writeHere(rest));
+      const failures = await (this.#leaderCalls
+        ? this.#writeAtLeader(rest)
+        : this.#writeHere(rest));
       const first = failures.findIndex((failure) => failure !== undefined);
       if (first < 0) return;
       const isInTime = !call.cancelled && performance.now() < deadlineMs;
@@ -186,8 +190,8 @@ class KeyImport {
     }
     // If no key has been written yet, fail instead of forwarding: the client can safely retry the whole import.
     if (this.#written === 0 || !failures.every(isNotLeaderError)) return false;
-    this.#call.forceForwarding();
-    return this.#call.leaderCalls !== undefined;
+    this.#leaderCalls = this.#context.leaderCalls;
+    return this.#leaderCalls !== undefined;
   }
 
   async #writeHere(batch: readonly SetWrite[]): Promise<Failures> {
@@ -213,7 +217,7 @@ class KeyImport {
     const bytes = write?.value.length ?? 0;
     if (write === undefined || !store.activity.wants(durationMs, bytes)) return;
     const accessesOf = (): KeyAccess[] => keyAccessesOf(write);
-    store.activity.requestEnded(this.#call, { durationMs, bytes, failure, accessesOf });
+    store.activity.requestEnded(this.#call.record, { durationMs, bytes, failure, accessesOf });
   }
 
   /** Like `Promise.allSettled`, without the cost of a promise per key. `batch` must not be empty. */
@@ -238,7 +242,10 @@ class KeyImport {
     const operations = batch.map(({ key, value, ttlMs }) => ({
       set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, ...this.#annotations },
     }));
-    const results = await executeAll(executorFor(this.#context, this.#call), operations);
+    const results = await executeAll(
+      executorFor(this.#context, this.#call, this.#leaderCalls),
+      operations,
+    );
     return results.map(({ set, failure }) => {
       if (!failure) this.#written += 1;
       else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
@@ -262,12 +269,13 @@ class KeyImport {
     for (const write of batch) {
       const { key } = write;
       this.#context.store.admit(this.#call, write);
-      const exists = node.get(key) !== undefined || this.#wouldExist.has(key);
+      const exists =
+        node.read(this.#call.caller).get(key) !== undefined || this.#wouldExist.has(key);
       if (this.#ifAbsent && exists) this.#skipped += 1;
       else this.#written += 1;
       if (this.#ifAbsent && !exists) this.#rememberNew(key);
     }
-    this.#revision = node.revision;
+    this.#revision = node.summary.revision;
   }
 
   #rememberNew(key: string): void {

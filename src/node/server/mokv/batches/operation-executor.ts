@@ -3,9 +3,10 @@ import type { api, mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { ByteString } from '../../../../shared/keys/byte-string.ts';
 import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
-import { withClientAddress } from '../../grpc/call-context.ts';
+import type { LeaderCalls } from '../../grpc/leader-calls.ts';
+import { withClientAddress } from '../../grpc/leader-routing.ts';
 import { sizes } from '../../memory/call-memory.ts';
-import type { Caller, KeyAccess } from '../../store/key-access.ts';
+import type { KeyAccess, StoreCall } from '../../store/key-access.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
 import { accessesIfValid } from '../key-rpc.ts';
 import { isPlainRead, toBatchOperation, toConsistency } from '../requests.ts';
@@ -48,6 +49,8 @@ export interface BatchContext {
   readonly store: StoreService;
   /** Request statistics, in which each operation counts as a separate call. */
   readonly statistics: Pick<Statistics, 'operationEnded'>;
+  /** For an import that is partly applied when the leader changes, which its client cannot safely retry. */
+  readonly leaderCalls?: LeaderCalls | undefined;
 }
 
 /** Get operations that share a read barrier. All linearizable gets in one message form a group. */
@@ -69,14 +72,14 @@ interface Get {
  */
 export class OperationExecutor {
   readonly #context: BatchContext;
-  readonly #caller: Caller;
+  readonly #call: StoreCall;
   readonly #order = new KeyOrder();
   readonly #writeOrder = new WriteOrder(this.#order);
   readonly #failed: Submission['failed'];
 
-  constructor(context: BatchContext, caller: Caller, onFatalError: (error: unknown) => void) {
+  constructor(context: BatchContext, call: StoreCall, onFatalError: (error: unknown) => void) {
     this.#context = context;
-    this.#caller = caller;
+    this.#call = call;
     this.#failed = (error) => {
       if (!(error instanceof MokvError)) onFatalError(error);
       const clientError = withClientAddress(error, context.store.node);
@@ -97,11 +100,11 @@ export class OperationExecutor {
       const bytes = valueBytesOf(operation) + resultBytesOf(result);
       if (store.activity.wants(durationMs, bytes)) {
         const accessesOf = (): KeyAccess[] =>
-          accessesIfValid(() => toBatchOperation(this.#caller.user, operation));
-        store.activity.requestEnded(this.#caller, { durationMs, bytes, failure, accessesOf });
+          accessesIfValid(() => toBatchOperation(this.#call.caller.user, operation));
+        store.activity.requestEnded(this.#call.record, { durationMs, bytes, failure, accessesOf });
       }
       // A pipeline can stay open for days, and must not hold on to its last keys.
-      this.#caller.accesses = undefined;
+      this.#call.record.accesses = undefined;
       onResult(position, result);
     };
     const submission = {
@@ -113,18 +116,18 @@ export class OperationExecutor {
     };
     let shared: GetGroup | undefined;
     const sharedGets = (): GetGroup => {
-      shared ??= { reader: store.reader(this.#caller), gets: [], finished: new Completion() };
+      shared ??= { reader: store.reader(this.#call), gets: [], finished: new Completion() };
       return shared;
     };
     for (const [position, message] of operations.entries()) {
       try {
-        const operation = toBatchOperation(this.#caller.user, message);
+        const operation = toBatchOperation(this.#call.caller.user, message);
         if (operation.type !== 'get') {
           this.#write(new PendingWrite(operation, position, submission));
           continue;
         }
         // Validate first, so that a rejected operation never blocks others.
-        store.admit(this.#caller, operation);
+        store.admit(this.#call, operation);
         const request = message.get ?? {};
         const group = isPlainRead(request) ? sharedGets() : undefined;
         this.#get({ position, key: operation.key, request }, group, respond);
@@ -139,10 +142,10 @@ export class OperationExecutor {
     const { store } = this.#context;
     // `begin` validates the write too, which is early enough for a set that has nothing to wait for.
     if (write.command.type !== 'set' || !this.#order.isEmpty)
-      store.admit(this.#caller, write.command);
+      store.admit(this.#call, write.command);
     const before = this.#writeOrder.add(write);
-    if (before === undefined) store.begin(this.#caller, write.command, write, this);
-    else void before.then(() => store.begin(this.#caller, write.command, write, this));
+    if (before === undefined) store.begin(this.#call, write.command, write, this);
+    else void before.then(() => store.begin(this.#call, write.command, write, this));
   }
 
   #get(get: Get, shared: GetGroup | undefined, respond: ResultCallback): void {
@@ -155,7 +158,7 @@ export class OperationExecutor {
     }
     const finished = new Completion();
     const alone: KeyReader = (key) =>
-      this.#context.store.get(this.#caller, key, toConsistency(get.request));
+      this.#context.store.get(this.#call, key, toConsistency(get.request));
     const reader = Promise.resolve(before).then(() => shared?.reader ?? alone);
     this.#order.addRead(get.key, finished);
     void this.#serveGets({ reader, gets: [get], finished }, respond);
@@ -165,11 +168,11 @@ export class OperationExecutor {
     const { node } = this.#context.store;
     const read = await reader;
     const isHeavy = gets.length >= limits.heavyGetsMin;
-    if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
+    if (isHeavy) await node.pacer.heavyStep(this.#call.caller.peer);
     // A single get reserves no memory for a value of up to `freeBytes`, but many such values add up. For a large group
     // of gets, reserve that amount per get up front.
     const capacity = isHeavy
-      ? this.#caller.memory.reserveForResponse(gets.length * sizes.freeBytes)
+      ? this.#call.memory.reserveForResponse(gets.length * sizes.freeBytes)
       : undefined;
     for (const { position, key, request } of gets) {
       let result: Result;

@@ -1,7 +1,7 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import type { Pacer } from '../../../runtime/pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
-import type { ServedCall } from '../../grpc/rpc.ts';
+import type { ServedCall } from '../../grpc/served-call.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { LocalNode } from '../../local-node.ts';
 import { resultBytesOf } from '../responses.ts';
