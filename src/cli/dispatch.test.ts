@@ -242,7 +242,7 @@ describe('usage errors', () => {
     ],
     [
       'get a -e ::1:8400',
-      'mokv: "::1:8400" is not an address of the form host:port',
+      'mokv: an endpoint is not an address of the form host:port',
       'hint: for example 127.0.0.1:8400, kv.example.com:8400 or [::1]:8400; ports are 1 to 65535',
     ],
     [

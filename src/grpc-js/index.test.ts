@@ -119,6 +119,6 @@ describe('a grpc-js channel to mokv:///', () => {
   });
 
   it('rejects an invalid address', () => {
-    expect(() => connect('mokv:///127.0.0.1:0')).toThrow('"127.0.0.1:0" is not an address');
+    expect(() => connect('mokv:///127.0.0.1:0')).toThrow('endpoint 1 is not an address');
   });
 });

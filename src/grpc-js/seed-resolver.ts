@@ -85,10 +85,10 @@ export class SeedResolver implements experimental.Resolver {
 }
 
 function parseSeeds({ path }: experimental.GrpcUri): HostPort[] {
-  return splitEndpoints(path).map((text) => {
+  return splitEndpoints(path).map((text, at) => {
     const seed = parseHostPort(text);
     if (seed !== undefined) return seed;
-    throw new MokvError('USAGE', `"${text}" is not an address of the form host:port`, {
+    throw new MokvError('USAGE', `endpoint ${at + 1} is not an address of the form host:port`, {
       hint: 'use a target such as mokv:///127.0.0.1:8400,127.0.0.1:8410',
     });
   });

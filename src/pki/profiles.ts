@@ -94,7 +94,7 @@ function parseProfileJson(text: string, path: string): unknown {
   try {
     return parseJson(text);
   } catch (error) {
-    throw profileError(path, `invalid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
+    throw profileError(path, `invalid JSON: ${messageOf(error)}`, error);
   }
 }
 

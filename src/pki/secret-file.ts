@@ -31,8 +31,9 @@ const kubernetesHint =
  */
 export async function readSecretFile(path: string, bytesMax: number): Promise<Buffer> {
   const reader = currentReader();
-  const { bytes, stats } = await readSmallFile(path, { bytesMax, isRegular: true }).catch(
-    (error: unknown) => explainDenial(error, path, reader),
+  const rules = { bytesMax, isRegular: true, isSecret: true };
+  const { bytes, stats } = await readSmallFile(path, rules).catch((error: unknown) =>
+    explainDenial(error, path, reader),
   );
   checkKeyPermissions(await inspectKeyFile(path, stats), reader);
   return bytes;

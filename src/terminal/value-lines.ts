@@ -1,5 +1,5 @@
 import { messageOf } from '../shared/errors.ts';
-import { isJson } from '../shared/formats/json.ts';
+import { isJson, parseJson } from '../shared/formats/json.ts';
 import { formatSize } from '../shared/text/quantity.ts';
 import { isJsonPrefix, jsonLines } from './json-lines.ts';
 import { type Line, plain, type Span, sliceLine, textOf } from './styled-text.ts';
@@ -46,7 +46,7 @@ export function findJsonDefect(before: Uint8Array, after: Uint8Array): string | 
   if (resolveValueFormat({ head: before, sizeBytes: before.length }, 'auto') !== 'json')
     return undefined;
   try {
-    JSON.parse(Buffer.from(after).toString());
+    parseJson(Buffer.from(after).toString());
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -45,9 +45,9 @@ describe('an edit that breaks JSON', () => {
     expect([exit, await stored()]).toEqual([0, '[2]']);
   });
 
-  it('is not quoted with --quiet', async () => {
-    expect((await edit('edit k -q --strict', { typed: '\n' })).stderr).toBe(
-      'Invalid JSON\nEdit again? [Y/n] ',
+  it('is described by its position', async () => {
+    expect((await edit('edit k -q --strict', { typed: '\n' })).stderr).toMatch(
+      /^Invalid JSON: .* \(line 1 column 3\)\nEdit again\? \[Y\/n\] $/,
     );
   });
 

@@ -141,9 +141,12 @@ async function editValue(
     const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
     const defect = run.options.validate ? findJsonDefect(before, value) : undefined;
     if (defect === undefined) return value;
-    // The parser's message quotes the value, which --quiet must not show.
-    const detail = run.options.quiet ? '' : `: ${escapeLine(defect)}`;
-    if (asks && canAsk(run) && (await offer(run, `Invalid JSON${detail}\nEdit again?`))) continue;
+    if (
+      asks &&
+      canAsk(run) &&
+      (await offer(run, `Invalid JSON: ${escapeLine(defect)}\nEdit again?`))
+    )
+      continue;
     const message = `${quoted(key)} is no longer valid JSON`;
     await (asks ? checkSafety : warnOrRefuse)(run, {
       check: 'broken-json',

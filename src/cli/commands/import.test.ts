@@ -53,7 +53,7 @@ describe('a mokv export', () => {
     ['{"key":"\\uDE00","value":""}', 'key: \\ude00 is an unpaired surrogate'],
     ['{"key":"a","value":"","ttl":"30s"}', 'unknown field "ttl": use ttl_ms to set a TTL'],
     ['mokv snapshot 1', 'this is a snapshot, not an export'],
-    ['x', 'Unexpected token'],
+    ['x', 'Unexpected character'],
     ['{"value":"1"}', 'key: '],
     ['{"key":"","value":"1"}', 'the key is empty'],
     ['{"key":"a"}', 'expected exactly one of value and value_b64'],

@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
+import { visit } from 'yaml';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import {
@@ -8,9 +9,9 @@ import {
   isBoolean,
   isPlainObject,
 } from '../../shared/formats/check-fields.ts';
+import type { TextPosition } from '../../shared/formats/text.ts';
 import { parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { parseHostPort, withDefaultPort } from '../../shared/net/host-port.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { systemCa } from './connection-environment.ts';
 
@@ -84,9 +85,16 @@ interface FileLocation {
  * Parses the contexts file, resolving relative paths against its directory. Throws CONFIG for the first error found.
  */
 export function parseContexts(text: string, location: FileLocation): SavedContexts {
-  const { document } = parseYamlDocument(text, {}, ({ line, col }, what) =>
-    configError(location, `${what} at line ${line}, column ${col}`),
-  );
+  const syntaxError = ({ line, col }: TextPosition, what: string) =>
+    configError(location, `${what} at line ${line}, column ${col}`);
+  const { document, positionOf } = parseYamlDocument(text, {}, syntaxError);
+  // `toJS` would throw an error that quotes the alias.
+  visit(document, {
+    Alias: (_, node) => {
+      if (!node.resolve(document))
+        throw syntaxError(positionOf(node.range?.[0]), 'undefined alias');
+    },
+  });
   const file: Partial<SavedContexts> = document.toJS() ?? {};
   const problem = validateFields('the file', file, fileChecks);
   if (problem !== undefined) throw configError(location, problem);
@@ -117,9 +125,9 @@ function validateContext(name: string, context: SavedContext): string | undefine
   if (expected !== undefined) return `the name must be ${expected}`;
   const problem = validateFields('a context', context, contextChecks);
   if (problem !== undefined) return problem;
-  const { endpoints, insecure, cacert, cert, key, serverName } = context;
-  const invalid = endpoints?.find((text) => parseHostPort(withDefaultPort(text)) === undefined);
-  if (invalid !== undefined) return `${quoted(invalid)} is not an address of the form host:port`;
+  const { endpoints = [], insecure, cacert, cert, key, serverName } = context;
+  const invalid = endpoints.findIndex((text) => !parseHostPort(withDefaultPort(text)));
+  if (invalid !== -1) return `endpoint ${invalid + 1} is not an address of the form host:port`;
   if (context.tokenFile && (insecure || cert || key))
     return 'tokenFile cannot be combined with insecure, cert or key';
   const hasIdentity = [cacert, cert, key, serverName].some((given) => given !== undefined);

@@ -11,7 +11,7 @@ import { type Method, method } from '../../api/services.ts';
 import { errorFromStatus } from '../../api/status.ts';
 import { onAbort } from '../../shared/async/abort.ts';
 import { type ErrorCode, MokvError, messageOf } from '../../shared/errors.ts';
-import { readSmallFileSync } from '../../shared/files/small-file.ts';
+import { readCredentialFile } from '../../shared/files/small-file.ts';
 import {
   buildSecureContext,
   parseCertificates,
@@ -20,7 +20,6 @@ import {
 } from '../../shared/formats/pem.ts';
 import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { remainingMs } from '../connection/call-limits.ts';
 import { EtcdCredentials } from './etcd-credentials.ts';
@@ -267,13 +266,13 @@ function parseEtcdEndpoint(endpoint: string, { cacert, identity }: EtcdAccess): 
   const address = parseHostPort(rest);
   const url = address && `${scheme}://${formatHostPort(address)}`;
   if (address && url && URL.canParse(url)) return { ...address, url };
-  throw new MokvError('USAGE', `invalid etcd endpoint ${quoted(endpoint)}`, {
-    hint: 'use an address such as 127.0.0.1:2379 or https://etcd1.example.com:2379',
+  throw new MokvError('USAGE', 'invalid etcd endpoint', {
+    hint: 'use an address such as 127.0.0.1:2379 or https://etcd1.example.com:2379, without a user or password',
   });
 }
 
 function secureContextFor({ cacert, identity }: EtcdAccess): SecureContext {
-  const file = (name: string) => ({ name, content: readSmallFileSync(name).bytes });
+  const file = (name: string) => ({ name, content: readCredentialFile(name) });
   const trust = cacert ? { ca: buildCaBundle(parseCertificates(file(cacert)), unixTimeMs()) } : {};
   const own = identity && tlsPemsOf(parseKeyPair(file(identity.cert), file(identity.key)));
   return buildSecureContext({ ...trust, ...own }, identity?.cert ?? `${cacert}`);

@@ -1,6 +1,7 @@
 import { types } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
+import { tryParseJson } from '../../shared/formats/json.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Bytes } from '../kv-api.ts';
 
@@ -27,11 +28,9 @@ export const jsonCodec: Codec<never> = {
     throw mustBe('the value', 'JSON-serializable', value);
   },
   decode: (bytes, key) => {
-    try {
-      return JSON.parse(Buffer.from(bytes).toString()) as never;
-    } catch (error) {
-      throw invalidJsonError(key, error);
-    }
+    const value = tryParseJson(Buffer.from(bytes).toString());
+    if (value !== undefined) return value as never;
+    throw new MokvError('CORRUPT', `the value of ${quoted(key)} is not JSON`);
   },
 };
 
@@ -53,8 +52,4 @@ function tryStringify(value: unknown): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function invalidJsonError(key: string, cause: unknown): MokvError {
-  return new MokvError('CORRUPT', `the value of ${quoted(key)} is not JSON`, { cause });
 }

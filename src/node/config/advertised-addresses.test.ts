@@ -90,7 +90,7 @@ it.each(['0.0.0.0', '[::]:8401', '::', '::ffff:0.0.0.0', 'n1:0', 'n1:', ':8401',
     const load = loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
     await expect(load).rejects.toMatchObject({
       code: 'USAGE',
-      message: `--advertise-client-addr: expected ${advertisedAddressRule.expected}, got ${JSON.stringify(text)}`,
+      message: `--advertise-client-addr: expected ${advertisedAddressRule.expected}`,
     });
   },
 );

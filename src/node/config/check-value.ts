@@ -1,6 +1,4 @@
-import type { ZodError } from 'zod';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import type { RawValue } from './config-file.ts';
 import { configKeys, flagNameOf } from './config-keys.ts';
 import { invalidValueError, locate, type RawSetting } from './config-source.ts';
@@ -13,24 +11,17 @@ export function checkValue(written: RawSetting, context: PathContext): unknown {
   const rule: ValueRule<unknown> = configKeys[key].rule;
   const result = rule.schema.safeParse(rule.form === 'list' ? splitList(raw) : raw);
   if (!result.success) {
-    const found = invalidPartOf(result.error) ?? raw;
-    const shown =
-      typeof found === 'string' ? quoted(found) : `the list [${found.map(quoted).join(', ')}]`;
+    const index = result.error.issues[0]?.path[0];
+    const item = typeof index === 'number' ? `item ${index + 1}: ` : '';
     throw invalidValueError(
       source,
-      `${locate(source, key)}: expected ${rule.expected}, got ${shown}`,
+      `${locate(source, key)}: ${item}expected ${rule.expected}`,
       rule.hintFor?.(splitList(raw)),
     );
   }
   const { data } = result;
   const isPath = rule.form === 'path' && !rule.words?.includes(String(data));
   return isPath ? checkPath(written, String(data), context) : data;
-}
-
-/** Returns the invalid part of the value, if the rule reports one. */
-function invalidPartOf({ issues: [issue] }: ZodError): string | undefined {
-  const found: unknown = issue?.code === 'custom' ? issue.params?.found : undefined;
-  return typeof found === 'string' ? found : undefined;
 }
 
 export function splitList(raw: RawValue): readonly string[] {
@@ -42,7 +33,7 @@ function checkPath({ key, source }: RawSetting, text: string, context: PathConte
   const expanded = expandPath(text, context);
   if (expanded.type === 'path') return expanded.path;
   if (source.type !== 'default') {
-    throw invalidValueError(source, `${locate(source, key)}: ${quoted(text)}: ${expanded.reason}`);
+    throw invalidValueError(source, `${locate(source, key)}: ${expanded.reason}`);
   }
   throw new MokvError('CONFIG', `${key}: cannot use the default ${text}: ${expanded.reason}`, {
     hint: `set HOME, or pass ${flagNameOf(key)}`,

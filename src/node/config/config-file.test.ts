@@ -137,7 +137,7 @@ describe('parseConfigText', () => {
     ['a: &x 1', 'f:1:7: anchors are not supported'],
     ['a: 1\nb: *x', 'f:2:4: aliases are not supported'],
     ['a: !!binary aGk=', 'f:1:13: tags are not supported'],
-    ['a: !foo x', 'f:1:4: Unresolved tag: !foo'],
+    ['a: !foo x', 'f:1:4: unsupported tag; put a string that begins with ! in quotes'],
     ['just text', 'f:1:1: expected lines of the form key: value'],
     ['[a, b]', 'f:1:1: expected lines of the form key: value'],
     ['? [a]\n: 1', 'f:1:3: the setting name must be a string'],

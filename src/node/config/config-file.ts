@@ -2,7 +2,7 @@ import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, v
 import { MokvError } from '../../shared/errors.ts';
 import { readTextFile } from '../../shared/files/small-file.ts';
 import type { TextPosition } from '../../shared/formats/text.ts';
-import { parseYamlDocument } from '../../shared/formats/yaml.ts';
+import { describeYamlError, parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
 export const limits = {
@@ -41,7 +41,7 @@ export function parseConfigText(text: string, path: string): readonly ConfigEntr
   );
   const at = (offset: number | undefined): FilePosition => ({ path, ...positionOf(offset) });
   const [warning] = document.warnings;
-  if (warning !== undefined) throw syntaxError(at(warning.pos[0]), warning.message);
+  if (warning !== undefined) throw syntaxError(at(warning.pos[0]), describeYamlError(warning));
   rejectSpecialNodes(document, at);
   const { contents } = document;
   if (contents === null || (isScalar(contents) && contents.value === '')) return [];

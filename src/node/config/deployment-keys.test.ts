@@ -50,7 +50,7 @@ describe('backup-dir', () => {
         'backup-command': 'cp "$1" ~',
       }),
     ).toEqual({ directory: '/work/b', everyMs: 1000, keep: 2, keepDaily: 3, command: 'cp "$1" ~' });
-    await expect(backupOf({ 'backup-every': '0s' })).rejects.toThrow('from 1s to 24d, got "0s"');
+    await expect(backupOf({ 'backup-every': '0s' })).rejects.toThrow('from 1s to 24d');
   });
 
   it.each([

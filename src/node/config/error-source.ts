@@ -1,4 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
+import { isMissingFile, shownSecretPath } from '../../shared/files/file-error.ts';
 import { type ConfigKeyName, configKeys } from './config-keys.ts';
 import { formatLinePrefix } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';
@@ -15,8 +16,9 @@ export function withConfigSource(
   return (error) => {
     if (!(error instanceof MokvError)) throw error;
     const { code, message, hint, cause } = error;
+    const shown = isMissingFile(error) ? shownSecretPath : String;
     const positionInMessage = (key: ConfigKeyName): number => {
-      const at = message.indexOf(String(values[key]));
+      const at = message.indexOf(shown(String(values[key])));
       return at === -1 ? message.length : at;
     };
     const [named] = keys.toSorted((a, b) => positionInMessage(a) - positionInMessage(b));
@@ -25,7 +27,8 @@ export function withConfigSource(
       sources[named].type === 'default' && typeof configKeys[named].default === 'object';
     const key = isInCertDir ? 'cert-dir' : named;
     const line = formatLinePrefix(sources, [key]);
-    if (line === '') throw error;
+    const isOmitted = isMissingFile(error) && !message.includes(String(values[named]));
+    if (line === '' && !isOmitted) throw error;
     const text = message.startsWith(`${key}: `) ? message : `${key}: ${message}`;
     throw new MokvError(code, `${line}${text}`, { hint, cause });
   };

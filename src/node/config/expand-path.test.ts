@@ -22,15 +22,13 @@ describe('expandPath', () => {
     expect(expandPath(text, context)).toEqual({ type: 'path', path });
   });
 
-  it.each([
-    ['$TMPDIR/x', 'only $HOME and ~ are expanded, not $TMPDIR'],
-    ['$HOMEDIR/x', 'only $HOME and ~ are expanded, not $HOMEDIR'],
-    ['/a/$' + '{X}', 'only $HOME and ~ are expanded, not $' + '{X}'],
-    ['/a/$' + '{X', 'only $HOME and ~ are expanded, not $' + '{X'],
-    ['~user/x', 'only $HOME and ~ are expanded, not ~user'],
-  ])('rejects %s', (text, reason) => {
-    expect(expandPath(text, context)).toEqual({ type: 'refused', reason });
-  });
+  it.each(['$TMPDIR/x', '$HOMEDIR/x', '/a/$' + '{X}', '/a/$' + '{X', '~user/x'])(
+    'rejects %s',
+    (text) => {
+      const reason = 'only $HOME and ~ are expanded';
+      expect(expandPath(text, context)).toEqual({ type: 'refused', reason });
+    },
+  );
 
   it('does not interpret HOME as a replacement pattern', () => {
     expect(expandPath('~/a', { home: "/h$&$'", base: undefined })).toEqual({

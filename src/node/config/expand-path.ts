@@ -16,9 +16,7 @@ export type ExpandedPath =
  * otherwise create a directory with that literal name.
  */
 export function expandPath(text: string, { home, base }: PathContext): ExpandedPath {
-  const unsupported = findUnsupportedVariable(text);
-  if (unsupported !== undefined)
-    return invalidPath(`only $HOME and ~ are expanded, not ${unsupported}`);
+  if (hasUnsupportedVariable(text)) return invalidPath('only $HOME and ~ are expanded');
   const needsHome = /^~|\$/.test(text.replace(/\$(?![A-Za-z_{])/g, ''));
   if (needsHome && home === undefined) return invalidPath('HOME is not set');
   const expanded = text.replace(/^~(?=\/|$)|\$HOME\b|\$\{HOME\}/g, () => home ?? '');
@@ -28,10 +26,9 @@ export function expandPath(text: string, { home, base }: PathContext): ExpandedP
   return { type: 'path', path: resolve(base, expanded) };
 }
 
-function findUnsupportedVariable(text: string): string | undefined {
+function hasUnsupportedVariable(text: string): boolean {
   const variables = text.match(/\$(?:\{[^}]*\}?|[A-Za-z_]\w*)/g) ?? [];
-  const user = /^~[^/]+/.exec(text)?.[0];
-  return variables.find((name) => name !== '$HOME' && name !== `\${HOME}`) ?? user;
+  return /^~[^/]/.test(text) || variables.some((name) => name !== '$HOME' && name !== `\${HOME}`);
 }
 
 function invalidPath(reason: string): ExpandedPath {

@@ -188,8 +188,7 @@ describe('loadConfig without a file', () => {
     const relative = load({ cwd: undefined, flags: { 'data-dir': 'data' } });
     await expect(relative).rejects.toMatchObject({
       code: 'USAGE',
-      message:
-        '--data-dir: "data": the path is relative, but the working directory no longer exists',
+      message: '--data-dir: the path is relative, but the working directory no longer exists',
     });
   });
 });
@@ -240,7 +239,9 @@ describe('loadConfig with invalid values', () => {
   it.each(wrong)('rejects the flag --%s %j', async (key, text, expected) => {
     await expect(loadFlags({ [key]: text })).rejects.toMatchObject({
       code: 'USAGE',
-      message: `--${key}: expected ${expected}, got ${JSON.stringify(text)}`,
+      message: expect.stringMatching(
+        `^--${key}: (item \\d: )?expected ${RegExp.escape(expected)}$`,
+      ),
       hint: expect.stringMatching(/^(see mokv serve --help|add the gossip port|add a host)/),
     });
   });
@@ -248,7 +249,7 @@ describe('loadConfig with invalid values', () => {
   it('reports the variable of a wrong value in the environment', async () => {
     await expect(load({ env: { MOKV_RPC_PORT: '84a' } })).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `MOKV_RPC_PORT: expected ${aPort}, got "84a"`,
+      message: `MOKV_RPC_PORT: expected ${aPort}`,
     });
   });
 
@@ -260,7 +261,7 @@ describe('loadConfig with invalid values', () => {
   it('rejects variables other than HOME in a path', async () => {
     await expect(loadFlags({ 'data-dir': '$DATA/x' })).rejects.toMatchObject({
       code: 'USAGE',
-      message: '--data-dir: "$DATA/x": only $HOME and ~ are expanded, not $DATA',
+      message: '--data-dir: only $HOME and ~ are expanded',
     });
   });
 });
@@ -413,19 +414,19 @@ describe('loadConfig with a file', () => {
   it.each([
     [
       'node-name: n1\nrpc-port: "84a"\n',
-      ':2: rpc-port: expected a whole number from 1 to 65535, got "84a"',
+      ':2: rpc-port: expected a whole number from 1 to 65535',
       'see mokv serve --help for all settings',
     ],
     [
       'rpc-port: [1, 2]\n',
-      ':1: rpc-port: expected a whole number from 1 to 65535, got the list ["1", "2"]',
+      ':1: rpc-port: expected a whole number from 1 to 65535',
       'see mokv serve --help for all settings',
     ],
     ['rcp-port: 1\n', ':1: unknown key "rcp-port"', 'did you mean rpc-port?'],
     ['boot-strap: true\n', ':1: unknown key "boot-strap"', 'did you mean bootstrap?'],
     ['colour: red\n', ':1: unknown key "colour"', unknownKeyHint],
     ['config-file: x\n', ':1: unknown key "config-file"', unknownKeyHint],
-    ['data-dir: $X\n', ':1: data-dir: "$X": only $HOME and ~ are expanded, not $X', undefined],
+    ['data-dir: $X\n', ':1: data-dir: only $HOME and ~ are expanded', undefined],
   ])('rejects %j', async (text, message, hint) => {
     const error = { code: 'CONFIG', message: `${path}${message}`, ...(hint && { hint }) };
     await expect(loadFile(text)).rejects.toMatchObject(error);

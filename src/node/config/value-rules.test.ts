@@ -33,7 +33,7 @@ describe('tls-min-version', () => {
   it.each(['1.1', 'TLS', '', '13'])('rejects %j', async (text) => {
     await expect(tlsWith({ 'tls-min-version': text })).rejects.toMatchObject({
       code: 'USAGE',
-      message: `--tls-min-version: expected 1.2 or 1.3, got "${text}"`,
+      message: `--tls-min-version: expected 1.2 or 1.3`,
     });
   });
 });
@@ -53,16 +53,15 @@ describe('tls-ciphers', () => {
   });
 
   it.each([
-    ['ECDHE-RSA-AES256-GCM-SHA384:RC4-SHA', 'RC4-SHA'],
-    ['ECDHE-RSA-AES256-GCM-SHA384,,AES256-SHA', ''],
-    ['!aNULL', '!ANULL'],
-    ['PSK-AES256-GCM-SHA384', 'PSK-AES256-GCM-SHA384'],
-  ])('rejects %s and reports the invalid name', async (text, name) => {
+    ['ECDHE-RSA-AES256-GCM-SHA384:RC4-SHA', 2],
+    ['ECDHE-RSA-AES256-GCM-SHA384,,AES256-SHA', 2],
+    ['!aNULL', 1],
+    ['PSK-AES256-GCM-SHA384', 1],
+  ])('rejects %s and reports the invalid item', async (text, item) => {
     await expect(tlsWith({ 'tls-ciphers': text })).rejects.toMatchObject({
       code: 'USAGE',
-      message: expect.stringMatching(/^--tls-ciphers: expected .*, got /),
+      message: expect.stringMatching(`^--tls-ciphers: item ${item}: expected `),
     });
-    await expect(tlsWith({ 'tls-ciphers': text })).rejects.toThrow(`got "${name}"`);
   });
 
   it('rejects ciphers that tls-min-version rules out', async () => {

@@ -284,8 +284,8 @@ export const ciphersRule: ValueRule<readonly string[]> = {
   schema: z.array(z.string()).transform((items, context) => {
     const names = items.flatMap((item) => item.split(':')).map((name) => name.trim().toUpperCase());
     const usable = usableCiphers();
-    const unknown = names.find((name) => !usable.has(name));
-    if (unknown !== undefined) context.addIssue({ code: 'custom', params: { found: unknown } });
+    const unknown = names.findIndex((name) => !usable.has(name));
+    if (unknown !== -1) context.addIssue({ code: 'custom', path: [unknown] });
     return names;
   }),
   expected: 'OpenSSL cipher names such as ECDHE-ECDSA-AES256-GCM-SHA384',

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { MokvError, messageOf } from '../errors.ts';
 
 /**
@@ -31,6 +33,27 @@ export function toFileError(cause: unknown, action: string, path: string): MokvE
     default:
       return new MokvError('DISK', `${failed}: ${messageOf(cause)}`, { cause });
   }
+}
+
+/**
+ * People pass a secret in place of the path of its file. So a path that names no file is shown only if it ends in an
+ * extension, as no key or token does. Otherwise, only the directories that exist are.
+ */
+export function shownSecretPath(path: string): string {
+  if (/^[^\n]*\.[a-z]{2,5}$/.test(path) || existsSync(path)) return path;
+  let directory = dirname(path);
+  while (!existsSync(directory) && directory !== dirname(directory)) directory = dirname(directory);
+  return `${directory.replace(/\/$/, '')}/… (name omitted in case it is a secret)`;
+}
+
+/** Like `toFileError`, for reading a credential. Replaces Node's error too, which has the path in three fields. */
+export function toSecretFileError(cause: unknown, given: string): MokvError {
+  const path = errnoCodeOf(cause) === 'ELOOP' ? given : shownSecretPath(given);
+  const error = toFileError(cause, 'read', path);
+  if (path === given) return error;
+  if (error.code === 'FILE_PERMISSION')
+    return new MokvError('FILE_PERMISSION', `cannot read ${path}: permission denied`);
+  return toFileError(Object.assign(new Error('ENOENT'), { code: 'ENOENT', path }), 'read', path);
 }
 
 export function errnoCodeOf(error: unknown): string | undefined {

@@ -60,18 +60,22 @@ describe('readPemFile', () => {
     const path = (name: string): string => join(directory, name);
     await symlink(path('loop'), path('loop'));
     await writeFile(path('huge'), Buffer.alloc(1024 * 1024 + 1));
-    const files = [directory, path('absent'), path('loop'), path('huge')];
+    const files = [directory, path('absent.pem'), path('loop'), path('huge'), path('a/b')];
     const errors = await Promise.all(
       files.map((file) => readPemFile(file).catch((e: unknown) => e)),
     );
     expect(errors).toMatchObject([
       { code: 'CONFIG', message: `${directory} is not a file` },
-      { code: 'CONFIG', message: `cannot read ${path('absent')}: no such file or directory` },
+      { code: 'CONFIG', message: `cannot read ${path('absent.pem')}: no such file or directory` },
       {
         code: 'CONFIG',
         message: `cannot read ${path('loop')}: too many levels of symbolic links`,
       },
       { code: 'CONFIG', message: `${path('huge')} is larger than 1048576 bytes` },
+      {
+        code: 'CONFIG',
+        message: expect.stringContaining(`cannot read ${directory}/… (name omitted`),
+      },
     ]);
   });
 });

@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, promises, readSync, type Sta
 import { MokvError } from '../errors.ts';
 import type { PemSource } from '../formats/pem.ts';
 import { decodeText } from '../formats/text.ts';
-import { toFileError } from './file-error.ts';
+import { toFileError, toSecretFileError } from './file-error.ts';
 
 export const limits = {
   /** Default file size limit. */
@@ -19,6 +19,8 @@ interface FileRules {
   readonly bytesMax?: number;
   /** Requires a regular file, since a pipe can be read only once and may block forever. */
   readonly isRegular?: boolean;
+  /** Whether the file may hold a credential. See `shownSecretPath`. */
+  readonly isSecret?: boolean;
 }
 
 /** Reads a whole file, or a pipe such as `<(…)`. Rejects with CONFIG, FILE_PERMISSION or DISK. */
@@ -31,22 +33,22 @@ export async function readSmallFile(path: string, rules: FileRules = {}): Promis
     while (!content.isComplete) content.add((await handle.read(content.freeSpace())).bytesRead);
     return content.file;
   } catch (error) {
-    throw toFileError(error, 'read', path);
+    throw rules.isSecret ? toSecretFileError(error, path) : toFileError(error, 'read', path);
   } finally {
     await handle?.close();
   }
 }
 
 /** Synchronous variant for CLI startup, where starting the thread pool takes longer than reading the file. */
-export function readSmallFileSync(path: string): SmallFile {
+export function readSmallFileSync(path: string, rules: FileRules = {}): SmallFile {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, 'r');
-    const content = new ReadBuffer(path, fstatSync(descriptor), {});
+    const content = new ReadBuffer(path, fstatSync(descriptor), rules);
     while (!content.isComplete) content.add(readSync(descriptor, content.freeSpace()));
     return content.file;
   } catch (error) {
-    throw toFileError(error, 'read', path);
+    throw rules.isSecret ? toSecretFileError(error, path) : toFileError(error, 'read', path);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
@@ -57,7 +59,7 @@ const pipeContents = new Map<string, Buffer>();
 
 /** Returns the previous content of a drained pipe such as `<(…)`, because one command may create several clients. */
 export function readCredentialFile(path: string): Buffer {
-  const { bytes, stats } = readSmallFileSync(path);
+  const { bytes, stats } = readSmallFileSync(path, { isSecret: true });
   if (!stats.isFIFO()) return bytes;
   if (bytes.length > 0) pipeContents.set(path, bytes);
   return pipeContents.get(path) ?? bytes;
@@ -69,8 +71,8 @@ export async function readSmallText(path: string, rules?: FileRules): Promise<st
 }
 
 export async function readPemFile(path: string): Promise<PemSource> {
-  const { bytes } = await readSmallFile(path, { bytesMax: limits.pemBytesMax, isRegular: true });
-  return { name: path, content: bytes };
+  const rules = { bytesMax: limits.pemBytesMax, isRegular: true, isSecret: true };
+  return { name: path, content: (await readSmallFile(path, rules)).bytes };
 }
 
 /** Accumulates file content and enforces the size limit while reading, because pipes and devices report no size. */

@@ -1,16 +1,46 @@
+import { firstWhere } from '../binary-search.ts';
 import { limits } from '../keys/size-limits.ts';
 import { quoted } from '../text/quoted.ts';
 import { isPlainObject } from './check-fields.ts';
 import { JsonScanner } from './json-scanner.ts';
-import { describeUnpairedSurrogate } from './text.ts';
+import { describeUnpairedSurrogate, positionAt } from './text.ts';
 
-/** Parses user-supplied JSON. @throws SyntaxError, including for unpaired surrogates, which JSON.parse accepts. */
+/**
+ * Parses user-supplied JSON.
+ * @throws SyntaxError without any of the text, including for unpaired surrogates, which JSON.parse accepts.
+ */
 export function parseJson(text: string): unknown {
   if (text.trimStart().startsWith('```')) {
     throw new SyntaxError('unexpected Markdown code fence (```) in JSON');
   }
   // Use the reviver only when needed, since it makes parsing several times slower.
-  return JSON.parse(text, /\\ud[89a-f]/i.test(text) ? rejectUnpairedSurrogate : undefined);
+  const reviver = /\\ud[89a-f]/i.test(text) ? rejectUnpairedSurrogate : undefined;
+  try {
+    return JSON.parse(text, reviver);
+  } catch (error) {
+    throw hasExcerpt(error) ? unexpectedCharacterError(text) : error;
+  }
+}
+
+/** For an unexpected character, V8 quotes the surrounding text instead of giving the position. */
+function hasExcerpt(error: unknown): boolean {
+  return error instanceof SyntaxError && error.message.endsWith('is not valid JSON');
+}
+
+/** The character ends the shortest prefix that fails in the same way. */
+function unexpectedCharacterError(text: string): SyntaxError {
+  const offset = firstWhere(text, (_, at) => {
+    try {
+      JSON.parse(text.slice(0, at + 1));
+      return false;
+    } catch (error) {
+      return hasExcerpt(error);
+    }
+  });
+  const { line, col } = positionAt(text, offset);
+  return new SyntaxError(
+    `Unexpected character in JSON at position ${offset} (line ${line} column ${col})`,
+  );
 }
 
 function rejectUnpairedSurrogate(name: string, value: unknown): unknown {
@@ -74,13 +104,13 @@ export function withoutJsonComments(text: string): string {
 /**
  * Like JSON.parse, but lets the caller preserve numbers that may lose precision as doubles. `convert` receives the
  * source text of each such number and returns a replacement value, or undefined to keep the double. Identical literals
- * share one replacement.
+ * share one replacement. Returns undefined for invalid JSON.
  */
 export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
   // A reviver doubles the time to parse, so use it only if needed.
-  if (!longNumber.test(text)) return JSON.parse(text);
+  if (!longNumber.test(text)) return tryParseJson(text);
   const converted = new Map<string, unknown>();
-  return JSON.parse(text, (_name, value, { source = '' }: { source?: string } = {}) =>
+  return tryParseJson(text, (_name, value, { source = '' }: { source?: string } = {}) =>
     typeof value === 'number' && longNumber.test(source)
       ? (converted.getOrInsertComputed(source, convert) ?? value)
       : value,
@@ -95,9 +125,9 @@ export function isJson(text: string): boolean {
 }
 
 /** Returns undefined for invalid JSON, such as a line truncated by a crash. */
-export function tryParseJson(text: string): unknown {
+export function tryParseJson(text: string, reviver?: Parameters<typeof JSON.parse>[1]): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(text, reviver);
   } catch {
     return undefined;
   }

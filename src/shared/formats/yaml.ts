@@ -10,6 +10,7 @@ import {
   Parser,
   type SchemaOptions,
   visit,
+  type YAMLError,
 } from 'yaml';
 import { MokvError } from '../errors.ts';
 import { invariant } from '../invariant.ts';
@@ -159,8 +160,13 @@ const commonMistakes = [
   { pattern: /^(\/[/*]|;)\s/m, what: 'YAML comments start with #' },
 ] as const;
 
-/** Replacements for parser messages that mention library options. */
+/** Replacements for parser messages that quote the input or mention library options. */
 const messageOverrides: Partial<Record<ErrorCode, string>> = {
+  BAD_DIRECTIVE: 'invalid directive; put a string that begins with % in quotes',
+  BAD_DQ_ESCAPE: 'invalid escape sequence; use single quotes to keep backslashes',
+  BAD_SCALAR_START: 'a string that begins with this character must be in quotes',
+  TAG_RESOLVE_FAILED: 'unsupported tag; put a string that begins with ! in quotes',
+  UNEXPECTED_TOKEN: 'unexpected text; check the indentation and quotes',
   NON_STRING_KEY: 'keys must be strings; quote any key that starts with ! * [ or {',
 };
 
@@ -171,9 +177,11 @@ function findSyntaxError({ errors }: Document.Parsed, text: string): ParseProble
     .filter(({ offset }) => offset !== -1)
     .sort((a, b) => a.offset - b.offset);
   if (first !== undefined) return first;
-  if (error === undefined) return undefined;
-  const [message = ''] = error.message.split('\n', 1);
-  return { offset: error.pos[0], what: messageOverrides[error.code] ?? message };
+  return error && { offset: error.pos[0], what: describeYamlError(error) };
+}
+
+export function describeYamlError({ code, message }: YAMLError): string {
+  return messageOverrides[code] ?? message.replace(/\n.*/s, '');
 }
 
 function findScalarError(document: Document.Parsed): ParseProblem | undefined {

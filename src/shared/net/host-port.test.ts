@@ -68,7 +68,7 @@ it.each(['host', 'host:0', '::1:8400', 'http://host:1'])('rejects the endpoint "
   expect(() => parseEndpoint(text)).toThrowError(
     expect.objectContaining({
       code: 'USAGE',
-      message: `"${text}" is not an address of the form host:port`,
+      message: 'an endpoint is not an address of the form host:port',
     }),
   );
 });

@@ -19,11 +19,11 @@ export function parseHostPort(text: string): HostPort | undefined {
   return isHost && port !== undefined && port > 0 ? { host, port } : undefined;
 }
 
-/** Like parseHostPort, but throws USAGE for an invalid address. */
+/** Like parseHostPort, but throws USAGE for an invalid address, which may be a URL with a password. */
 export function parseEndpoint(text: string): HostPort {
   const endpoint = parseHostPort(text);
   if (endpoint !== undefined) return endpoint;
-  throw new MokvError('USAGE', `"${text}" is not an address of the form host:port`, {
+  throw new MokvError('USAGE', 'an endpoint is not an address of the form host:port', {
     hint: 'for example 127.0.0.1:8400, kv.example.com:8400 or [::1]:8400; ports are 1 to 65535',
   });
 }

@@ -23,11 +23,12 @@ export function hasSecret(text: string): boolean {
 }
 
 /**
- * Throws USAGE if `text` contains a token or access file contents. Use it on input that will be displayed or saved,
- * such as names and paths. `where` identifies the input in the error, e.g. by its flag.
+ * Throws USAGE if `text` contains a token, access file contents or PEM, as is or in Base64. Use it on input that will
+ * be displayed or saved, such as names and paths. `where` identifies the input in the error, e.g. by its flag.
  */
 export function rejectSecret(text: string, where: string): void {
-  if (!hasSecret(text)) return;
+  const forms = [text, Buffer.from(text, 'base64').toString('latin1')];
+  if (!forms.some((form) => hasSecret(form) || form.includes('-----BEGIN '))) return;
   throw new MokvError('USAGE', `${where} expects a name, but the value looks like a secret`, {
     hint: 'pass a file path instead, or put the token in MOKV_TOKEN or the access file contents in MOKV_ACCESS',
   });

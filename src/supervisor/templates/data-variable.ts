@@ -1,4 +1,5 @@
 import { Drop, type Liquid, toValue } from 'liquidjs';
+import { MokvError } from '../../shared/errors.ts';
 import { isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
 import { createMap, decodeValue, lazyProperty } from './lazy-values.ts';
@@ -38,7 +39,7 @@ function createCollection(leaves: readonly Leaf[], depth: number, budget: Budget
 
 /** Prevents filters such as `append` and `join` from printing "[object Object]". */
 function rejectAsText(): never {
-  throw new Error('a map cannot be used as text or as a number');
+  throw new MokvError('CONFIG', 'a map cannot be used as text or as a number');
 }
 
 function createNode(leaves: readonly Leaf[], depth: number, budget: Budget): unknown {

@@ -1,4 +1,5 @@
 import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
+import { MokvError } from '../../shared/errors.ts';
 import { parseExactJson } from '../../shared/formats/json.ts';
 import { WrappedValue } from './data-variable.ts';
 import { wrapFilters, wrapValue } from './wrap-liquid.ts';
@@ -50,14 +51,11 @@ class Boxed extends Drop {
  * the `uniq` and `group_by` filters compare by identity.
  */
 function parseValue(text: string): unknown {
-  try {
-    return parseExactJson(text, (source) =>
-      fitsDouble(source) ? undefined : new ExactNumber(source),
-    );
-  } catch (cause) {
-    // Replace the parser's message, which quotes the value and could leak a secret.
-    throw cause instanceof SyntaxError ? new Error('value is not valid JSON', { cause }) : cause;
-  }
+  const value = parseExactJson(text, (source) =>
+    fitsDouble(source) ? undefined : new ExactNumber(source),
+  );
+  if (value === undefined) throw new MokvError('CONFIG', 'value is not valid JSON');
+  return value;
 }
 
 /** Whether the number can be parsed as a double without losing precision. Formatting may change: 1.50 prints as 1.5. */

@@ -44,7 +44,7 @@ it.each([
   ['{{ key.binary }}', '"c/binary" has a value that is not UTF-8'],
   ['{{ key["db/host"] | parse_json }}', /^in:1: value is not valid JSON$/],
   ['{{ key.db | nothing }}', 'undefined filter'],
-  ['{% include "package.json" %}', 'tag "include" not found'],
+  ['{% include "package.json" %}', 'in:1: unknown tag at column 1'],
   ['{% for n in (1..9999999999) %}{% endfor %}', 'limit exceeded'],
 ])('rejects %j', async (text, message) => {
   await expect(async () => fill(text)).rejects.toThrow(message);

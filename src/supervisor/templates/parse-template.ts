@@ -1,4 +1,12 @@
-import { AssignTag, Liquid, LiquidError, type Template as Node } from 'liquidjs';
+import {
+  AssignTag,
+  Liquid,
+  LiquidError,
+  type Template as Node,
+  RenderError,
+  type Token,
+  UndefinedVariableError,
+} from 'liquidjs';
 import { childEnvironment } from '../../shared/child-environment.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Entry } from '../keys/key-entries.ts';
@@ -47,7 +55,7 @@ export function parseTemplate(
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
     const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;
     return runInSlices(steps).then(String, (cause: unknown) => {
-      throw templateError(path, cause);
+      throw templateError(path, text, cause);
     });
   };
   return (entries) => warnings.during(() => render(entries));
@@ -94,34 +102,55 @@ function assignsData(node: Node): boolean {
 function printValue(value: unknown): string {
   if (value instanceof WrappedValue || (typeof value !== 'object' && value !== undefined))
     return `${value}`;
-  throw new Error('{{ }} can only print text, a number or a boolean');
+  throw new MokvError('CONFIG', '{{ }} can only print text, a number or a boolean', {
+    hint: 'print a list or map with | json or | join; for a single key, use {{ key["NAME"] }} or {{ data.NAME }}',
+  });
 }
 
 function parse(liquid: Liquid, text: string, path: string): Node[] {
   try {
     return liquid.parse(text);
   } catch (cause) {
-    throw templateError(path, cause);
+    throw templateError(path, text, cause);
   }
 }
 
-function templateError(path: string, cause: unknown): MokvError {
-  const line = cause instanceof LiquidError ? `:${cause.token.getPosition()[0]}` : '';
-  const what = messageOf(cause).replace(/, line:\d+, col:\d+$/, '');
-  return new MokvError('CONFIG', `${path}${line}: ${what}`, { hint: hintFor(what, cause), cause });
+/** Liquid's errors quote the template and the values, so they are described here, and not kept as the cause. */
+function templateError(path: string, text: string, error: unknown): MokvError {
+  const { token, originalError = error } = error instanceof LiquidError ? error : {};
+  const own = originalError instanceof MokvError ? originalError : undefined;
+  // Filters such as `where_exp` parse a string, which may be a value.
+  const place = token?.input === text ? token : undefined;
+  const what = own?.message ?? describeProblem(error, place);
+  const line = place ? `:${place.getPosition()[0]}` : '';
+  return new MokvError('CONFIG', `${path}${line}: ${what}`, { hint: own?.hint ?? hintFor(what) });
 }
 
-function hintFor(what: string, cause: unknown): string {
-  const original = cause instanceof LiquidError ? cause.originalError : cause;
-  if (original instanceof MokvError && original.hint) return original.hint;
+/** Liquid's messages that contain only names. A bare undefined word may be a string that has lost its quotes. */
+const safeMessages = /^(undefined (filter: \w+|variable: (data|.+\..*))|[a-z ]+ limit exceeded)$/s;
+
+function describeProblem(error: unknown, token: Token | undefined): string {
+  if (token === undefined) return 'a filter cannot process its input';
+  const message = messageOf(error).replace(/, line:\d+, col:\d+$/, '');
+  const isUndefined = error instanceof UndefinedVariableError;
+  // For `key[name]`, the message has the value of `name`.
+  if (isUndefined && /\[\s*[^\s\d"']/.test(token.getText()))
+    return `undefined variable: ${token.getText()}`;
+  if (safeMessages.test(message)) return message;
+  const at = `at column ${token.getPosition()[1]}`;
+  if (isUndefined) return `undefined variable ${at}`;
+  if (message.endsWith(' not found')) return `unknown tag ${at}`;
+  if (error instanceof RenderError) return `a filter or tag ${at} cannot process its input`;
+  return message.endsWith(' not closed') ? `the tag ${at} is not closed` : `invalid syntax ${at}`;
+}
+
+function hintFor(what: string): string {
   if (/^undefined variable: .*\.size$/.test(what))
     return 'a map has no .size: use data.NAME | size, or folder["NAME"].keys.size; for a key named "size", provide a default';
-  if (what.startsWith('undefined variable: key.'))
+  if (/^undefined variable: key[.[]/.test(what))
     return 'set the key or provide a default: {{ key["db/port"] | default: 5432 }}';
   if (what.startsWith('undefined variable: data.'))
     return 'set the key, provide a default, or guard it with {% if %}; empty lists and maps are not stored';
-  if (what.startsWith('{{ }} can only'))
-    return 'print a list or map with | json or | join; for a single key, use {{ key["NAME"] }} or {{ data.NAME }}';
   if (what === 'undefined variable: data')
     return 'the template assigns "data", which shadows the built-in variable; use a different variable name';
   return 'templates use Liquid syntax and can access data, key["NAME"], keys, folder["NAME"], folders and env';

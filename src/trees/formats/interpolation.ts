@@ -1,6 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import type { FileOptions } from './file-format.ts';
 
 const limits = {
@@ -100,7 +99,7 @@ export class Interpolator {
     if (!isUsed) return '';
     if (!usesWord) return isSet ? this.#substitute(name) : '';
     if (operator !== '?') return word;
-    throw new MokvError('USAGE', `the variable ${name} is required${word && `: ${quoted(word)}`}`, {
+    throw new MokvError('USAGE', `the variable ${name} is required`, {
       hint: `the environment is never read; use --var ${name}=VALUE`,
     });
   }

@@ -211,7 +211,7 @@ class NodeReader {
       this.#chars += name.length;
       if (isBare(key)) this.#rejectIf(key, findKeyError(this.#sourceOf(key), isAssignments));
       if (entries.has(name)) this.#reject(key, `duplicate key ${quoted(name)}`);
-      if (value === null) this.#reject(key, `expected a colon and a value after ${quoted(name)}`);
+      if (value === null) this.#reject(key, 'expected a colon and a value');
       const content = this.#readValue(value, flow);
       if (name === '<<' && isBare(key) && !isText(content)) {
         merged.push(this.#mergedEntries(key, content));
@@ -283,8 +283,7 @@ function isText(content: unknown): boolean {
 function findTagError({ tag }: Scalar): string | undefined {
   if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool|null|binary)$/.test(tag))
     return undefined;
-  const name = tag.replace('tag:yaml.org,2002:', '!!');
-  return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
+  return 'unsupported tag; put a string that begins with ! in quotes';
 }
 
 const commentSyntaxMessage = 'YAML comments start with #; put the text in quotes if it is a string';
@@ -313,7 +312,7 @@ function looksLikeVariable(source: string): boolean {
 function findKeyError(source: string, isAssignments: boolean): string | undefined {
   if (source === '') return 'missing key before the colon';
   if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return commentSyntaxMessage;
-  const quoteHint = `to use ${quoted(source)} as a key, put it in quotes`;
+  const quoteHint = 'to use it as a key, put it in quotes';
   if (assignment.test(source) && !nameWithEquals.test(source)) {
     const isSure =
       /["']|\s=|^export\s/.test(source) || (!isAssignments && looksLikeVariable(source));

@@ -50,7 +50,8 @@ export async function addContext(
 ): Promise<void> {
   checkName(name);
   const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = run.options;
-  rejectSecret(tokenFile ?? '', '--token-file');
+  for (const [name, path] of Object.entries({ cacert, cert, key, 'token-file': tokenFile }))
+    rejectSecret(path ?? '', `--${name}`);
   if (insecure) rejectTlsFlags(run.options);
   const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
   const fields = {

@@ -119,7 +119,7 @@ describe('the contexts file', () => {
     ['contexts: {a: {cluster: x}}', 'contexts.a: cluster must be a cluster ID'],
     [
       'contexts: {a: {endpoints: ["x:y"]}}',
-      'contexts.a: "x:y" is not an address of the form host:port',
+      'contexts.a: endpoint 1 is not an address of the form host:port',
     ],
     ['current: a', 'current context "a" is not defined'],
   ])('is named in the error if invalid: %s', async (text, what) => {

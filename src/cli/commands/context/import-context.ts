@@ -13,7 +13,7 @@ import { tokenSuffix } from '../../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
-import { isMissingFile } from '../../../shared/files/file-error.ts';
+import { isMissingFile, toSecretFileError } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
@@ -38,8 +38,9 @@ export async function importContext(
   const { environment, options } = run;
   rejectSecret(file, 'the argument');
   const from = file === '-' ? 'stdin' : file;
-  const text = await readDocument(run, file).catch((error: unknown) => {
-    if (!(error instanceof MokvError && isMissingFile(error))) throw error;
+  const text = await readDocument(run, file).catch((cause: unknown) => {
+    const error = file === '-' ? cause : toSecretFileError(cause, file);
+    if (!isMissingFile(error)) throw error;
     throw wrapError(error, {
       hint: "an administrator creates an access file with 'mokv user add NAME --out FILE'",
     });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { toFileError } from '../../../shared/files/file-error.ts';
+import { toFileError, toSecretFileError } from '../../../shared/files/file-error.ts';
 import {
   documentCharsMax,
   type Input,
@@ -30,6 +30,7 @@ const limits = {
 export interface InputContext {
   readonly stdin: Readable & { readonly isTTY?: boolean };
   readonly signal: AbortSignal;
+  readonly scriptLine?: number | undefined;
 }
 
 /**
@@ -150,7 +151,7 @@ async function rawValue(
   if (argument === undefined || (argument === '-' && !isLiteral)) return readStdin(source);
   if (isLiteral || !argument.startsWith('@')) return Buffer.from(checkText('the value', argument));
   if (argument.startsWith('@@')) return Buffer.from(checkText('the value', argument.slice(1)));
-  return readFileValue(argument.slice(1), source.signal);
+  return readFileValue(argument.slice(1), source);
 }
 
 async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
@@ -162,16 +163,19 @@ async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
   return collect(stdin, signal);
 }
 
-async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer> {
+async function readFileValue(file: string, source: InputContext): Promise<Buffer> {
   try {
-    return await collect(createReadStream(file), signal);
+    return await collect(createReadStream(file), source.signal);
   } catch (error) {
     if (error instanceof MokvError) throw error;
-    throw new MokvError('USAGE', toFileError(error, 'read', file).message, {
-      hint: `a value that starts with @ is read from a file; for literal text, use @@${file}`,
-      cause: error,
-    });
+    throw valueFileError(error, file, source);
   }
+}
+
+function valueFileError(error: unknown, file: string, { scriptLine }: InputContext): MokvError {
+  const cause = scriptLine ? toSecretFileError(error, file) : toFileError(error, 'read', file);
+  const hint = `a value that starts with @ is read from a file; for literal text, use @@${scriptLine ? 'TEXT' : file}`;
+  return new MokvError('USAGE', cause.message, { hint, cause });
 }
 
 /** Reads the whole stream. Throws once it is too long to be a valid value, even allowing for Base64 encoding. */

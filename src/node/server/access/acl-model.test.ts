@@ -51,17 +51,17 @@ describe('parseAclModel', () => {
   });
 
   it.each([
-    ['regexMatch(r.obj, p.obj) && r.sub == p.sub && r.act == p.act', 'regexMatch(r.obj,p.obj)'],
-    ['keyMatch2(r.obj, p.obj) && r.sub == p.sub && r.act == p.act', 'keyMatch2(r.obj,p.obj)'],
-    ['eval(p.sub) && r.obj == p.obj && r.act == p.act', 'eval(p.sub)'],
-    ['r.sub == p.sub || r.sub == "root"', 'r.sub==p.sub||r.sub=="root"'],
-    ['r.sub == p.sub && r.obj == p.act && r.act == p.act', 'r.obj==p.act'],
-    ['r.sub == p.sub && r.obj == p.obj && r.act == p.act && true', 'true'],
-    ['r.sub == p.sub && (r.obj == p.obj && r.act == p.act', '(r.obj==p.obj&&r.act==p.act'],
-    ['r.sub.constructor == p.sub && r.obj == p.obj', 'r.sub.constructor==p.sub'],
-  ])('rejects the matcher %s', (matcher, part) => {
+    ['regexMatch(r.obj, p.obj) && r.sub == p.sub && r.act == p.act', 1],
+    ['keyMatch2(r.obj, p.obj) && r.sub == p.sub && r.act == p.act', 1],
+    ['eval(p.sub) && r.obj == p.obj && r.act == p.act', 1],
+    ['r.sub == p.sub || r.sub == "root"', 1],
+    ['r.sub == p.sub && r.obj == p.act && r.act == p.act', 2],
+    ['r.sub == p.sub && r.obj == p.obj && r.act == p.act && true', 4],
+    ['r.sub == p.sub && (r.obj == p.obj && r.act == p.act', 2],
+    ['r.sub.constructor == p.sub && r.obj == p.obj', 1],
+  ])('rejects the matcher %s', (matcher, condition) => {
     expect(() => parseAclModel(withMatcher(matcher), 'model.conf')).toThrow(
-      `model.conf:12: the matcher may not contain "${part}"`,
+      `model.conf:12: condition ${condition} of the matcher is not supported`,
     );
   });
 
@@ -77,8 +77,8 @@ describe('parseAclModel', () => {
   it.each([
     ['', 'm: "r = ..." is missing'],
     ['[request_definition]\nr = sub, act', 'm:2: "r" must be "sub, obj, act"'],
-    ['[requests]\n', 'm:1: unknown section [requests]'],
-    ['[constructor]\n', 'm:1: unknown section [constructor]'],
+    ['[requests]\n', 'm:1: unknown section'],
+    ['[constructor]\n', 'm:1: unknown section'],
     ['r = sub, obj, act', 'm:1: expected a [section]'],
     ['[matchers]\nr = sub, obj, act', 'm:2: expected "m = ..."'],
     [`${mokvInGo}[matchers]\nm = r.sub == p.sub`, 'm:14: "m" is defined twice'],

@@ -87,7 +87,7 @@ function parseSections(text: string, file: string): Definitions {
 function sectionName(at: Definition, file: string): string {
   const section = /^\[(\w+)\]$/.exec(at.value)?.[1] ?? '';
   const name = ownValue(sections, section);
-  if (name === undefined) throw modelError(file, at, `unknown section ${at.value}`);
+  if (name === undefined) throw modelError(file, at, 'unknown section');
   return name;
 }
 
@@ -135,10 +135,10 @@ function parseMatcher(definitions: Definitions, file: string): boolean {
     );
   }
   const compared = new Map<string, string>();
-  for (const clause of splitClauses(stripWhitespace(definition.value), 0)) {
+  for (const [at, clause] of splitClauses(stripWhitespace(definition.value), 0).entries()) {
     const field = comparedField(clause);
     if (field === undefined)
-      throw modelError(file, definition, `the matcher may not contain "${clause}"`);
+      throw modelError(file, definition, `condition ${at + 1} of the matcher is not supported`);
     if (compared.has(field))
       throw modelError(file, definition, `the matcher compares ${field} twice`);
     compared.set(field, clause);

@@ -64,9 +64,9 @@ describe('parsePolicy', () => {
     ['p, root, , produce', 'field 3 is empty'],
     ['p, root, "", produce', 'field 3 is empty'],
     ['p, root, *, produce,', 'field 5 is empty'],
-    ['p, root, *, change', 'unknown action "change"'],
-    ['p, root, *, *', 'unknown action "*"'],
-    ['p2, root, *, produce', 'unknown section "p2"'],
+    ['p, root, *, change', 'unknown action'],
+    ['p, root, *, *', 'unknown action'],
+    ['p2, root, *, produce', 'a rule must start with p or g'],
     ['p;root;*;produce', 'fields must be separated by commas'],
     ['g, alice, staff', 'the model has no [role_definition]'],
     ['p, root, a*b, produce', '"*" is only allowed once, at the end of the object'],
@@ -78,7 +78,7 @@ describe('parsePolicy', () => {
     [`p, root, ${'k'.repeat(4097)}, produce`, 'a field is too long'],
   ])('rejects the whole file for the line %.40j', (line, reason) => {
     const text = `p, good, a, consume\n${line}\np, good, b, consume`;
-    expect(() => parsePolicy(text, 'policy.csv', plain)).toThrow(`policy.csv:2: ${reason}: `);
+    expect(() => parsePolicy(text, 'policy.csv', plain)).toThrow(`policy.csv:2: ${reason}`);
   });
 
   it('accepts any line endings and empty rows, and warns about lookalike names', () => {
@@ -95,7 +95,7 @@ describe('parsePolicy', () => {
 
   it('rejects an effect other than allow or deny', () => {
     expect(() => parsePolicy('p, a, k, consume, perhaps', 'p', full)).toThrow(
-      'p:1: the effect must be allow or deny, not "perhaps"',
+      'p:1: the effect must be allow or deny',
     );
   });
 

@@ -65,7 +65,7 @@ interface Line {
  * Parses a Casbin policy: `p, user, object, action` (plus allow or deny if the model has `eft`), and `g, user, role` if
  * the model has roles. Fields may be quoted as in CSV. One invalid line rejects the whole file, because a partial
  * policy could grant or deny unintended access.
- * @throws CONFIG with the file, line and rule.
+ * @throws CONFIG with the file and line.
  */
 export function parsePolicy(text: string, file: string, model: AclModel): PolicyFile {
   const rules: Rule[] = [];
@@ -97,7 +97,7 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
 function describeBadSection([section = '', ...rest]: readonly string[]): string {
   return rest.length === 0 && /^[pg]\W/.test(section)
     ? 'fields must be separated by commas'
-    : `unknown section ${quoted(section)}`;
+    : 'a rule must start with p or g';
 }
 
 /** Returns warnings for names that are probably mistakes. Names are always matched literally. */
@@ -129,12 +129,11 @@ function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule
   const [subject = '', object = '', action = '', effect = 'allow'] = fields;
   checkSubject(line, subject);
   const known = parseAction(action);
-  if (known === undefined) throw policyError(line, `unknown action ${quoted(action)}`);
+  if (known === undefined) throw policyError(line, 'unknown action');
   const problem = validateRuleObject(object, known);
   if (problem !== undefined) throw policyError(line, problem);
-  if (effect !== 'allow' && effect !== 'deny') {
-    throw policyError(line, `the effect must be allow or deny, not ${quoted(effect)}`);
-  }
+  if (effect !== 'allow' && effect !== 'deny')
+    throw policyError(line, 'the effect must be allow or deny');
   return { subject, object, action: known, effect };
 }
 
@@ -214,7 +213,7 @@ function parseFields(line: Line): string[] {
 }
 
 function policyError(line: Line, reason: string): MokvError {
-  return new MokvError('CONFIG', `${line.file}:${line.number}: ${reason}: ${quoted(line.text)}`, {
+  return new MokvError('CONFIG', `${line.file}:${line.number}: ${reason}`, {
     hint: expectedForm,
   });
 }

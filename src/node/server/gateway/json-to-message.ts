@@ -18,11 +18,9 @@ export function jsonToMessage(type: protobuf.Type, json: Buffer): Uint8Array {
 }
 
 function parse(text: string): object {
-  try {
-    return Object(parseExactJson(text, exactInteger));
-  } catch (error) {
-    throw malformed('invalid JSON', error);
-  }
+  const json = parseExactJson(text, exactInteger);
+  if (json === undefined) throw malformed('invalid JSON');
+  return Object(json);
 }
 
 /** Preserves large integers, because some clients send 64-bit lease IDs as JSON numbers. */

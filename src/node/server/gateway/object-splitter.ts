@@ -114,6 +114,6 @@ export class ObjectSplitter {
   }
 }
 
-export function malformed(reason: string, cause?: unknown): MokvError {
-  return new MokvError('INVALID_ARGUMENT', `malformed request: ${reason}`, { cause });
+export function malformed(reason: string): MokvError {
+  return new MokvError('INVALID_ARGUMENT', `malformed request: ${reason}`);
 }
