@@ -215,7 +215,7 @@ const parsers: readonly Row[] = [
 
 const others: readonly Row[] = [
   // Stored values
-  ['a JSON view', 'is not JSON', json, stored(() => kv.json('stored/').get('a'))],
+  ['a JSON view', 'is not JSON', canary, stored(() => kv.json('stored/').get('a'))],
   ['a counter', '64-bit integer', canary, stored(() => kv.increment('stored/a'))],
   ['a computed key', 'key[key.a]', canary, rendered('{{ key[key.a] }}')],
   [
@@ -236,7 +236,12 @@ const others: readonly Row[] = [
   ],
 
   // Piped input
-  ['an import', 'line 1: ', record + record, piped('import - --dry-run')],
+  [
+    'an import',
+    'line 2: ',
+    `${record}{"key":"b","value":${canary}}\n`,
+    piped('import - --dry-run'),
+  ],
   ['a batch', 'invalid operation', `get a '${canary}'\n`, piped('batch')],
   ['an amount in a batch', '64-bit integer', `incr a ${canary}\n`, piped('batch')],
   ['a JSON batch', 'line 1: ', `{"op":"set","key":"a","value":"${canary}"}`, piped('batch')],
