@@ -96,6 +96,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     'A prefix of `run` is empty, or its keys become unreadable',
     '`--allow-empty`, or omit the prefix',
   ],
+  'readable-files': [
+    'A private file would be on a [file system without permissions](files.md#file-systems-without-permissions)',
+    '`--allow-readable-files`',
+  ],
   'dir-in-use': ['Another `run` is using the `--dir`', '`--share-dir`'],
   'folder-as-file': ['The output file of `--template` ends with a slash', 'Omit the slash'],
   'shadowed-variable': ['An inherited variable hides a key from `run`', '`--skip-var NAME`'],
@@ -164,7 +168,7 @@ A refusal exits with code 2, and answering no exits with code 9. Neither changes
 \`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and
 a JSON error has it in \`check\`. The codes are stable.
 
-A node never asks. It logs a warning, or in strict mode exits with code 78 (\`mokv init\` exits with code 2).
+A node never asks. It logs a warning, or refuses by exiting with code 78 (\`mokv init\` exits with code 2).
 
 ${table(['Code', 'Kind', 'Detects', 'If you mean it'], rows)}
 `;

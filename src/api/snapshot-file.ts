@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import type { Input } from '../shared/files/input.ts';
-import { cancelWrites, replaceFiles } from '../shared/files/replace-files.ts';
+import { cancelWrites, type Replacement, replaceFiles } from '../shared/files/replace-files.ts';
 import { rejectEtcdDatabase } from '../shared/formats/text.ts';
 import {
   type BackupSize,
@@ -106,6 +106,10 @@ export async function* encodeSnapshotFile(
   throw downloadError('unexpected end of data');
 }
 
+interface WriteOptions extends Pick<Replacement, 'suffix' | 'mayBeReadable'> {
+  readonly verify?: (part: string) => Promise<unknown>;
+}
+
 /**
  * Writes a temporary file, and renames it once it is synced and passes `verify`. Leaves no file behind on failure.
  * Without a `suffix` for that file, each writer has its own, and a later writer makes an earlier one fail.
@@ -114,7 +118,7 @@ export async function* encodeSnapshotFile(
 export async function writeSnapshotFile(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
-  { verify, ...naming }: { verify?: (part: string) => Promise<unknown>; suffix?: string } = {},
+  { verify, ...naming }: WriteOptions = {},
 ): Promise<number> {
   let bytes = 0;
   const content = async (file: FileHandle, part: string): Promise<void> => {

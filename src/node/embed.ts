@@ -1,4 +1,5 @@
 import { homedir } from 'node:os';
+import { allowReadableFiles } from '../shared/files/private-mode.ts';
 import { Shutdown } from './runtime/shutdown.ts';
 import { checkOptions, type EmbeddedNodeOptions } from './start/embed/options.ts';
 import { type EmbeddedNode, runNode } from './start/embed/run-node.ts';
@@ -18,6 +19,7 @@ export type { ClientCertificates, EmbeddedNode } from './start/embed/run-node.ts
 export async function startNode(options: EmbeddedNodeOptions = {}): Promise<EmbeddedNode> {
   checkOptions(options);
   const shutdown = new Shutdown();
+  if (options.allowReadableFiles) shutdown.add(allowReadableFiles()[Symbol.dispose]);
   try {
     return await run(shutdown, options);
   } catch (error) {

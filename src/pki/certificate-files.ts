@@ -2,6 +2,7 @@ import { access, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError, toFileError } from '../shared/files/file-error.ts';
+import { checkPrivateDirectory } from '../shared/files/private-mode.ts';
 import { linkOrCopy, replaceFiles } from '../shared/files/replace-files.ts';
 import { readPemFile, readSmallFile } from '../shared/files/small-file.ts';
 import { type PemBlock, parseKeyPair, parsePem } from '../shared/formats/pem.ts';
@@ -44,6 +45,7 @@ export async function writeCertificateAndKey(
   const { isTemporary } = location;
   if (ifPresent === 'refuse') await rejectExisting(location);
   else {
+    await checkPrivateDirectory(location.directory);
     await undoInterruptedWrite(location);
     for (const path of [key, certificate]) await backUp(path);
   }

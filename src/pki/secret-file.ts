@@ -2,6 +2,7 @@ import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError, withHint } from '../shared/errors.ts';
+import { areReadableFilesAllowed } from '../shared/files/private-mode.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
 
 /** The user and group of the reading process. */
@@ -35,7 +36,7 @@ export async function readSecretFile(path: string, bytesMax: number): Promise<Bu
   const { bytes, stats } = await readSmallFile(path, rules).catch((error: unknown) =>
     explainDenial(error, path, reader),
   );
-  checkKeyPermissions(await inspectKeyFile(path, stats), reader);
+  if (!areReadableFilesAllowed()) checkKeyPermissions(await inspectKeyFile(path, stats), reader);
   return bytes;
 }
 

@@ -40,6 +40,7 @@ export const safetyChecks = {
   'ambiguous-value': 'data-loss',
   'joined-prefix': 'mistake',
   'unused-anchor': 'data-loss',
+  'readable-files': 'wrong-result',
 
   // Programs
   'empty-prefix': 'mistake',

@@ -6,7 +6,7 @@ import { rejectUnknownSubcommand } from './arguments/subcommands.ts';
 import type { Declaration, GroupDeclaration } from './command-context.ts';
 import { helpFooter, helpLayout } from './help/long-help.ts';
 import { shortHelp } from './help/short-help.ts';
-import { addOutputOptions, strictFlag } from './output/output-options.ts';
+import { addOutputOptions, readableFilesFlag, strictFlag } from './output/output-options.ts';
 
 /** A commander command that keeps its declaration, and prints the short help for `-h`. */
 export class DeclaredCommand extends Command {
@@ -80,7 +80,7 @@ function addFlags(command: Command, declaration: Declaration): void {
   for (const flag of flags) if (!forOutput.includes(flag)) command.addOption(flag);
   if (formats.length > 0) addOutputOptions(command, formats);
   for (const flag of forOutput) command.addOption(flag);
-  command.addOption(strictFlag());
+  command.addOption(strictFlag()).addOption(readableFilesFlag());
   if (connection !== 'none') addConnectionFlags(command, declaration);
 }
 

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
+import { allowReadableFiles } from '../../shared/files/private-mode.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
@@ -26,14 +27,15 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   // Reject an invalid MOKV_STRICT now, and not on the day that a check fails.
   isStrict(run.environment);
   await checkSafety(run, parsed.risk, ...Object.values(options).map(riskOf));
+  using _ = command.getOptionValue('allowReadableFiles') ? allowReadableFiles() : undefined;
   const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
-  if (declaration.connection === 'none') return act();
+  if (declaration.connection === 'none') return await act();
   const expiry = context.clients?.expiry ?? new ExpiryWarnings();
   Object.assign(run, { expiry });
-  if (options.quiet) return act();
+  if (options.quiet) return await act();
   const warn = (message: string, hint: string): void =>
     void run.stderr.write(formatStderrMessage(message, hint, run.environment.program));
-  return expiry.during({ isJson: isJson(options.output), warn }, act);
+  return await expiry.during({ isJson: isJson(options.output), warn }, act);
 }
 
 /** Adds a command line's options to the context. */

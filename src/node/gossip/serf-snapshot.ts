@@ -128,7 +128,8 @@ export class SerfSnapshot {
     await this.#file?.close();
     this.#file = undefined;
     const text = this.#state.records().map(formatRecord).join('');
-    await replaceFiles({ path: this.#options.path, content: text, suffix: '.tmp' });
+    const { path } = this.#options;
+    await replaceFiles({ path, content: text, suffix: '.tmp', mayBeReadable: true });
     this.#fileBytes = Buffer.byteLength(text);
   }
 }

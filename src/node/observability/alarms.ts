@@ -23,6 +23,7 @@ const severities = {
   'file-hangs': 'warning',
   'log-not-written': 'warning',
   'mended-file': 'warning',
+  'readable-files': 'warning',
   'renewal-failed': 'warning',
   'not-in-sync': 'warning',
   'cannot-join': 'warning',

@@ -1,3 +1,5 @@
+import { messageOf } from '../../shared/errors.ts';
+import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { Interval } from '../runtime/interval.ts';
 import { configurationFileInUse } from '../runtime/spare-threads.ts';
 import type { Alarms } from './alarms.ts';
@@ -35,4 +37,16 @@ export function pollFileAlarms(alarms: Alarms, logger: Pick<NodeLogger, 'failure
     }
   }, limits.pollMs).unref();
   return () => timer.close();
+}
+
+/** Raises an alarm while the directory is on a file system without permissions. */
+export function reportReadableFiles(
+  alarms: Pick<Alarms, 'raise' | 'clear'>,
+  subject: string,
+): Promise<void> {
+  const remedy = `move ${subject} to another file system, or start the node with --allow-readable-files`;
+  return checkPrivateDirectory(subject).then(
+    () => alarms.clear('readable-files', subject),
+    (error) => alarms.raise({ kind: 'readable-files', subject, message: messageOf(error), remedy }),
+  );
 }

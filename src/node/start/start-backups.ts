@@ -4,6 +4,7 @@ import { readRecord } from '../maintenance/backup/backup-record.ts';
 import { Backups } from '../maintenance/backup/backups.ts';
 import { CoverageRecorder } from '../maintenance/backup/coverage-recorder.ts';
 import { watchRestoredNode } from '../membership/restored-node.ts';
+import { reportReadableFiles } from '../observability/file-alarms.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
@@ -25,13 +26,14 @@ export async function openBackups(parts: NodeParts): Promise<Backups | undefined
 
 /**
  * Starts the backup schedule and, on a node restored from a backup, the check for a conflicting cluster. Both need
- * gossip.
+ * gossip. Also reports a data directory that cannot be kept private.
  */
 export async function startBackups(
   shutdown: Shutdown,
   backups: Backups | undefined,
-  { config, replica, gossip: pool, onFailure }: NodeParts,
+  { config, replica, gossip: pool, alarms, onFailure }: NodeParts,
 ): Promise<void> {
+  await reportReadableFiles(alarms, config.dataDir);
   backups?.start(pool);
   shutdown.addWriter(() => backups?.close());
   const view = { raft: () => replica.status(), members: () => pool.members() };

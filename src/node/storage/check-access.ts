@@ -2,6 +2,7 @@ import { access, constants, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
+import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { exists, rejectForeignLink } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 import { loadLevelDb } from './log-database.ts';
@@ -11,15 +12,16 @@ import { segmentNumberOf } from './segments.ts';
 const { R_OK, W_OK, X_OK } = constants;
 
 /**
- * Checks that this process could open the data directory, as far as possible without locking it. Read-only, and safe to
- * run while a node is using the directory.
+ * Checks that this process could open the data directory, as far as possible without locking it, and that a new one
+ * would be private. Safe to run while a node is using the directory.
  */
 export async function checkDataDirectory(dir: string): Promise<void> {
   await loadLevelDb();
-  if (!(await checkDirectory(dir))) return;
+  if (!(await checkDirectory(dir))) return checkPrivateDirectory(dir);
   await rejectForeignLink(dir);
   const log = join(dir, 'log');
   const isKnown = await exists(nodeFileIn(dir));
+  if (!isKnown) await checkPrivateDirectory(dir);
   if (await checkDirectory(log)) {
     // Running the node as root leaves files that the service user cannot open.
     for (const name of await readdir(log)) {

@@ -27,7 +27,8 @@ export async function syncFilesIn(path: string): Promise<void> {
 
 /** Replaces a file in the data directory. Rejects with DISK or FILE_PERMISSION, like other storage operations. */
 export function writeDataFile(path: string, content: string | Uint8Array): Promise<void> {
-  return replaceFiles({ path, content, suffix: '.tmp' }).catch(({ cause, message }: MokvError) => {
+  const file = { path, content, suffix: '.tmp', mayBeReadable: true };
+  return replaceFiles(file).catch(({ cause, message }: MokvError) => {
     throw diskError(path, cause ?? new Error(message));
   });
 }

@@ -15,6 +15,7 @@ import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../errors.ts';
 import { sha256Of } from '../sha256.ts';
 import { errnoCodeOf, rethrowFileError, toFileError } from './file-error.ts';
+import { checkPrivate } from './private-mode.ts';
 
 export const privateMode = 0o600;
 
@@ -47,6 +48,8 @@ export interface Replacement {
   readonly ifPresent?: 'refuse' | 'replace';
   /** Skips the fsyncs, which dominate the cost, for a file that need not outlive the process. */
   readonly isTemporary?: boolean | undefined;
+  /** Skips `checkPrivate`, for a node that already has its files in this place. */
+  readonly mayBeReadable?: boolean;
 }
 
 /**
@@ -156,9 +159,10 @@ export async function cancelWrites(path: string, own?: string): Promise<void> {
 }
 
 async function write(temporary: string, file: Replacement): Promise<void> {
-  const { content, mode = privateMode, suffix, isTemporary } = file;
+  const { content, mode = privateMode, suffix, isTemporary, mayBeReadable } = file;
   const handle = await open(temporary, suffix === undefined ? 'wx' : 'w', mode);
   try {
+    if (!mayBeReadable) await checkPrivate(handle, file.path, mode);
     await (typeof content === 'function' ? content(handle, temporary) : handle.writeFile(content));
     if (!isTemporary) await handle.sync();
   } finally {

@@ -12,6 +12,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MokvError, withHint } from '../errors.ts';
 import { errnoCodeOf, toFileError } from './file-error.ts';
+import { checkPrivateDirectory } from './private-mode.ts';
 import { readSmallText } from './small-file.ts';
 
 type Prefix = `mokv-${string}`;
@@ -28,6 +29,7 @@ export async function createTemporaryDirectory(prefix: Prefix): Promise<string> 
   // A container whose root file system or volume is read-only still has a writable /dev/shm.
   const denial = await access(tmpdir(), constants.W_OK).catch(errnoCodeOf);
   const parent = denial === 'EROFS' ? '/dev/shm' : tmpdir();
+  await checkPrivateDirectory(parent);
   await removeAbandoned(parent, scope);
   const path = await mkdtemp(join(parent, prefix)).catch(rethrowTemporaryError(parent));
   // Ignore a full disk, so that the caller reports it and removes the directory.

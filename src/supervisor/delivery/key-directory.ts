@@ -2,17 +2,18 @@ import {
   chmod,
   mkdir,
   mkdtemp,
+  open,
   readdir,
   readlink,
   rename,
   rm,
   symlink,
-  writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { toFileError } from '../../shared/files/file-error.ts';
+import { checkPrivate } from '../../shared/files/private-mode.ts';
 import { privateMode, syncPath } from '../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
@@ -140,8 +141,10 @@ export class KeyDirectory {
   ): Promise<void> {
     for (const directory of directories) await mkdir(join(version, directory));
     for (const { name, value } of entries) {
-      await writeFile(join(version, name), value, { flag: 'wx' });
-      await chmod(join(version, name), this.#mode);
+      await using file = await open(join(version, name), 'wx', privateMode);
+      await checkPrivate(file, this.#path, this.#mode);
+      await file.writeFile(value);
+      await file.chmod(this.#mode);
     }
     for (let first = 0; first < entries.length; first += limits.openFilesMax) {
       const some = entries.slice(first, first + limits.openFilesMax);

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf, ignoreMissingFile } from '../../shared/files/file-error.ts';
 import { followLinks } from '../../shared/files/follow-links.ts';
+import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { privateMode, syncDirectory } from '../../shared/files/replace-files.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import type { Entry } from '../keys/key-entries.ts';
@@ -70,6 +71,7 @@ export async function replaceFiles(
   const changed = files.filter(({ isChanged }) => isChanged);
   try {
     for (const file of changed) {
+      await checkPrivateDirectory(dirname(file.path), file.mode);
       const copy = await stageFile(file, { isValidated: validate !== undefined });
       if (copy) staged.set(file, copy);
     }

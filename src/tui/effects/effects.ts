@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { toFileError } from '../../shared/files/file-error.ts';
+import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { stopProcess } from '../../terminal/input/stop-process.ts';
 import type { Effect, KeyAction } from '../input/key-action.ts';
@@ -157,6 +158,7 @@ async function saveFile(
   const name = moment.toISOString().replace(/[:.]/g, '-');
   const path = join(directory, `mokv-top-${name}.${extension}`);
   try {
+    await checkPrivateDirectory(directory);
     await mkdir(directory, { recursive: true });
     await writeFile(path, content, { mode: 0o600, flag: 'wx' });
     return path;

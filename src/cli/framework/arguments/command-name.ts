@@ -1,6 +1,6 @@
 import { Command, type Option } from 'commander';
 import { outputFormats } from '../output/output.ts';
-import { addOutputOptions, strictFlag } from '../output/output-options.ts';
+import { addOutputOptions, readableFilesFlag, strictFlag } from '../output/output-options.ts';
 import { addConnectionFlags } from './connection-options.ts';
 import { consistencyFlags } from './consistency-option.ts';
 import { endOfFlags, splitWords } from './split-words.ts';
@@ -13,6 +13,7 @@ export function sharedFlags(): readonly Option[] {
     ...addConnectionFlags(addOutputOptions(new Command(), outputFormats), {}).options,
     ...consistencyFlags,
     strictFlag(),
+    readableFilesFlag(),
   ];
   return shared;
 }

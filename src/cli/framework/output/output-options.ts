@@ -25,6 +25,11 @@ export function strictFlag(): Option {
   return new Option('--strict', description).helpGroup('Output:');
 }
 
+/** Every command has it, and the refusal names it. */
+export function readableFilesFlag(): Option {
+  return new Option('--allow-readable-files').helpGroup('Output:').hideHelp();
+}
+
 /** Creates the parser for `-o`. Accepts etcdctl's `simple` as an alias for `plain`. */
 function formatParser(formats: readonly OutputFormat[]): (text: string) => OutputFormat {
   return (text) => {

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
 import { ignoreMissingFile, rethrowFileError } from '../../../shared/files/file-error.ts';
 import { followLinks } from '../../../shared/files/follow-links.ts';
+import { checkPrivateDirectory } from '../../../shared/files/private-mode.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { isStream } from '../../../shared/files/stream-file.ts';
 import { hasSecret } from '../../../shared/text/secret-text.ts';
@@ -32,6 +33,7 @@ export class History {
    */
   static async open(path: string | undefined): Promise<History> {
     if (path === undefined || (await isStream(path))) return new History(undefined, []);
+    await checkPrivateDirectory(dirname(path));
     await makePrivateDirectory(dirname(path));
     const entries = await readEntries(path).catch(rethrowFileError('read', path));
     return new History(path, entries.reverse().slice(0, limits.entriesMax));

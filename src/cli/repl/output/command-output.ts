@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createWriteStream, fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { rethrowFileError, toFileError } from '../../../shared/files/file-error.ts';
+import { checkPrivateDirectory } from '../../../shared/files/private-mode.ts';
 import type { CommandContext, OutputStream } from '../../framework/command-context.ts';
 import { writeRaw } from '../../framework/output/output.ts';
 import type { Pipe } from './pipe.ts';
@@ -67,6 +68,7 @@ export class ShellOutput {
 
   /** Creates a file that only its owner can read, because values may be secret. An existing file keeps its mode. */
   async openFile(path: string): Promise<void> {
+    await checkPrivateDirectory(path);
     // Unbuffered, so that a write error is reported for the command that caused it.
     const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
     await once(stdout, 'open').catch(rethrowFileError('write', path));

@@ -63,7 +63,10 @@ export class BackupDirectory {
     const checkAborted = (): void => signal.throwIfAborted();
     const verify = (part: string) => readSnapshotFile(part, checkAborted);
     const pieces = this.#withSpaceCheck(encodeSnapshotFile(parts, checkAborted));
-    const write = () => writeSnapshotFile(file, pieces, { verify, suffix: '.part' });
+    // A directory that already has backups keeps getting them, and the `readable-files` alarm reports it.
+    const names = await onSpareThread(() => readdir(this.#path)).catch(() => []);
+    const mayBeReadable = names.some((name) => namePattern.test(name));
+    const write = () => writeSnapshotFile(file, pieces, { verify, suffix: '.part', mayBeReadable });
     return { file, bytes: await onSpareThread(write) };
   }
 

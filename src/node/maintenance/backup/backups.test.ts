@@ -5,7 +5,9 @@ import { describe, it, type TestContext } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
+import { ignorePermissions } from '../../../../test/support/without-permissions.ts';
 import { readSnapshotFile } from '../../../api/snapshot-file.ts';
+import { Alarms } from '../../observability/alarms.ts';
 import { Journal } from '../../observability/journal.ts';
 import { DiskReserve } from '../../storage/disk-reserve.ts';
 import { readRecord } from './backup-record.ts';
@@ -57,6 +59,19 @@ describe.concurrent('Backups', () => {
   });
 });
 
+it('saves to a file system without permissions only if it already has backups', async (context) => {
+  const [used, empty] = [await createPlace(context), await createPlace(context)];
+  await closeAfterBackup(used.start(new FakeNode()).backups);
+  await ignorePermissions();
+  const [kept, refused] = [used.start(new FakeNode()), empty.start(new FakeNode())];
+  await closeAfterBackup(kept.backups);
+  context.expect(kept.alarms.raised).toMatchObject([{ kind: 'readable-files' }]);
+  const failure = await until('the failure', () => refused.backups.status().failure || undefined);
+  context.expect(failure).toContain('[readable-files]');
+  await refused.backups.close();
+  context.expect(await readdir(empty.directory)).toEqual([]);
+});
+
 /** Returns the last file. A running schedule would replace it within a second. */
 async function closeAfterBackup(backups: Backups): Promise<string> {
   await until('a backup', () => backups.record.saved);
@@ -75,7 +90,9 @@ async function createPlace({ onTestFinished }: TestContext) {
   });
   const start = (node: FakeNode, command?: string) => {
     const journal = new Journal(Date.now);
+    const alarms = new Alarms(new CapturedLog(), journal);
     const backups = new Backups({
+      alarms,
       node,
       dataDir,
       journal,
@@ -87,7 +104,7 @@ async function createPlace({ onTestFinished }: TestContext) {
     });
     backups.start({ members: () => [], setTag: () => undefined });
     started.push(backups);
-    return { backups, journal };
+    return { backups, journal, alarms };
   };
   return { start, dataDir, directory };
 }

@@ -8,9 +8,12 @@ import type { BackupSettings } from '../../config/node-config.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
 import { isInOtherCluster } from '../../membership/member-tags.ts';
+import type { Alarms } from '../../observability/alarms.ts';
+import { reportReadableFiles } from '../../observability/file-alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { onSpareThread } from '../../runtime/spare-threads.ts';
 import { internal } from '../../server/access/actor.ts';
 import { snapshotParts } from '../../server/administration/save-snapshot.ts';
 import { BackupData } from '../../server/backup-data.ts';
@@ -57,6 +60,7 @@ export interface BackupsOptions {
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
   readonly log: Logger;
+  readonly alarms: Pick<Alarms, 'raise' | 'clear'>;
 }
 
 export interface BackupPool {
@@ -235,7 +239,7 @@ export class Backups {
 
   /** Writes a backup file. On error, records the failure and returns undefined. */
   async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
-    const { node, journal, log } = this.#options;
+    const { node, journal, log, alarms, settings } = this.#options;
     const startMs = performance.now();
     const view = node.read(internal).view();
     const source = { nodeId: node.id, version, term: node.status().raft.term, timeMs };
@@ -246,6 +250,7 @@ export class Backups {
       const { file, bytes } = await this.#withTimeout(async (signal) => {
         saving = directory
           .removePartial((name) => name === node.id)
+          .then(() => onSpareThread(() => reportReadableFiles(alarms, settings.directory)))
           .then(() => directory.save(origin, snapshotParts(view, source, data), signal));
         return (await race(saving, signal)) ?? Promise.reject(signal.reason);
       });

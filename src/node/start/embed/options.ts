@@ -2,6 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import {
   type Check,
   findIntendedField,
+  isBoolean,
   isFunction,
   isPlainObject,
   isWholeNumber,
@@ -37,6 +38,8 @@ export interface EmbeddedNodeOptions {
   readonly config?: EmbeddedConfig | undefined;
   /** The directory to use for `~` in the default paths when `config` is set. Defaults to the user's home directory. */
   readonly home?: string | undefined;
+  /** Like `--allow-readable-files`. Applies to every node in the process while this one runs. */
+  readonly allowReadableFiles?: boolean | undefined;
   /**
    * Called when the node hits a fatal error and stops serving. You should then call `stop()`. If omitted, the error is
    * raised as an uncaught exception, which terminates the process unless it is handled.
@@ -70,6 +73,7 @@ const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
   config: (value) =>
     isPlainObject(value) ? undefined : 'an object that maps setting names to values',
   home: isDirectory,
+  allowReadableFiles: isBoolean,
   onFailure: isFunction,
   onLeft: isFunction,
 };

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions, newClusterId } from '../../../shared/cluster/cluster-identity.ts';
 import { MokvError, withHint } from '../../../shared/errors.ts';
+import { checkPrivateDirectory } from '../../../shared/files/private-mode.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -88,6 +89,7 @@ export async function restoreData(
   file: string,
 ): Promise<void> {
   await checkDirectory(dataDir);
+  await checkPrivateDirectory(dataDir);
   await prepareDirectoryLikeParent(dataDir).catch((error: unknown) => {
     throw diskError(dataDir, error);
   });

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { isSea } from 'node:sea';
 import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from '../../../../shared/errors.ts';
+import { areReadableFilesAllowed } from '../../../../shared/files/private-mode.ts';
 import { nodeFlags } from './node-flags.ts';
 import type { NodeProgress, NodeReport, StartedNode } from './node-report.ts';
 
@@ -44,6 +45,7 @@ export class ChildNode {
     const args = Object.entries(flags).flatMap(([key, value]) =>
       value === undefined ? [] : `--${key}${value === true ? '' : `=${value}`}`,
     );
+    if (areReadableFilesAllowed()) args.push('--allow-readable-files');
     const attached = logFile === undefined ? '--attached' : `--attached=${logFile}`;
     this.#child = spawn(process.execPath, [...script, 'serve', ...args, attached], {
       env,
