@@ -1,4 +1,4 @@
-import { chmod, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { managedHomeForEachTest } from '../../../../test/support/managed-home.ts';
 import { readManagedFile, updateManagedFile } from '../../config/managed-file.ts';
@@ -139,8 +139,29 @@ it('signs for others with a CA that has node directories only after mokv init', 
   expect((await node.requireAuthority()).certificate.ca).toBe(true);
 });
 
-it('warns once about a CA key that other users can read, and keeps using it', async () => {
+const modeOf = async (name: string) => (await stat(home.path(name))).mode & 0o777;
+
+it('makes its own keys private at startup and while it runs, and no others', async () => {
   await home.init();
+  await writeFile(home.path('alice-client-key.pem'), '');
+  const own = ['ca-key.pem', 'server-key.pem', 'gossip.key', 'root-client-key.pem'];
+  const names = [...own, 'alice-client-key.pem'];
+  const open = () => Promise.all(names.map((name) => chmod(home.path(name), 0o644)));
+  const expected = [0o600, 0o600, 0o600, 0o640, 0o644];
+  await open();
+  await home.start();
+  expect(await Promise.all(names.map(modeOf))).toEqual(expected);
+  const { node } = await run();
+  await open();
+  await node.check();
+  expect(await Promise.all(names.map(modeOf))).toEqual(expected);
+  expect(node.caKeyWarning).toBe('');
+});
+
+it('warns once about a linked CA key that other users can read, and keeps using it', async () => {
+  await home.init();
+  await rename(home.path('ca-key.pem'), home.path('../linked.pem'));
+  await symlink(home.path('../linked.pem'), home.path('ca-key.pem'));
   await chmod(home.path('ca-key.pem'), 0o644);
   const { node, raised } = await run();
   await node.check();

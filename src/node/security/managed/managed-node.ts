@@ -28,7 +28,7 @@ import {
   planManagedStep,
   type StepInput,
 } from './managed-state.ts';
-import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
+import { planRenewal, type RenewalInput, reissue, restrictKeys } from './own-certificates.ts';
 
 export interface ManagedNodeOptions {
   readonly config: NodeConfig;
@@ -124,7 +124,6 @@ export class ManagedNode {
   /** Updates managed.yaml and the certificates. Never rejects: a failure raises an alarm. */
   async check(): Promise<void> {
     const { log, alarms } = this.#options;
-    await this.#inDirectory((managed) => this.#checkCaKey(managed));
     try {
       if (await this.#inDirectory((managed) => this.#reissue(managed))) await this.#reload();
       alarms.clear('renewal-failed');
@@ -135,6 +134,7 @@ export class ManagedNode {
         remedy: renewalFailureHint(error, this.directory),
       });
     }
+    await this.#inDirectory((managed) => this.#checkCaKey(managed));
     // Last, because `mokv init` takes this write to mean that the node is ready.
     await this.#save('check').catch((error: unknown) =>
       log.warn({ reason: messageOf(error) }, 'settings not remembered'),
@@ -149,7 +149,7 @@ export class ManagedNode {
     return managed && withConfigurationFile(managedFileIn(managed.directory), () => work(managed));
   }
 
-  /** Only warns, because existing nodes may have such a key and must still start. */
+  /** Reports a key that the node does not manage or could not make private. It must still start with one. */
   async #checkCaKey({ directory }: ManagedConfig): Promise<void> {
     const error = await findOpenPermissions(join(directory, 'ca-key.pem'));
     const warning = error ? `${error.message}; ${error.hint}` : '';
@@ -208,6 +208,7 @@ export class ManagedNode {
       );
     }
     this.#renewer = { type: 'node', foreign };
+    await restrictKeys(managed.directory, foreign, log);
     await reissue(due, input, log);
     return reload || due.length > 0;
   }

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { chmod, lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Identity } from '../../../pki/authority.ts';
 import { issuerOf } from '../../../pki/certificate-chain.ts';
@@ -9,6 +10,7 @@ import {
 } from '../../../pki/certificate-names.ts';
 import { readChain } from '../../../pki/inspect-certificate.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
+import { findOpenPermissions } from '../../../pki/secret-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { readPemFile } from '../../../shared/files/small-file.ts';
@@ -83,6 +85,30 @@ export async function planRenewal(input: RenewalInput): Promise<RenewalPlan> {
   }
   if (due.length > 0) requireValidSigner(signer, input);
   return { due, foreign };
+}
+
+/**
+ * Makes the node's own keys private. Skips links, other users' files and the keys of `foreign` certificates, and leaves
+ * a client key to the group that it was shared with. Never rejects: whatever reads a key reports its mode.
+ */
+export async function restrictKeys(
+  directory: string,
+  foreign: readonly OwnPair[],
+  log: Logger,
+): Promise<void> {
+  const own = ownPairs.filter((base) => !foreign.includes(base));
+  const bases = ['ca', 'rotation/old', 'rotation/new', 'nobody-client', ...own];
+  const keys = bases.flatMap((base) => [`${base}-key.pem`, `${base}-key.pem.old`]);
+  for (const name of [...keys, 'gossip.key']) {
+    const file = join(directory, name);
+    const found = await lstat(file).catch(() => undefined);
+    const removed = name.includes('-client') ? 0o007 : 0o077;
+    if (!found?.isFile() || found.uid !== process.geteuid?.() || !(found.mode & removed)) continue;
+    if (!(await findOpenPermissions(file))) continue;
+    await chmod(file, found.mode & ~removed).catch(() => undefined);
+    if ((await lstat(file).catch(() => found)).mode !== found.mode)
+      log.warn({ file, hint: 'if others may have read it, replace it' }, 'key made private');
+  }
 }
 
 /** Issues the certificates with new keys. A crash between a key and its certificate makes the pair due again. */

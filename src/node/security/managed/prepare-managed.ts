@@ -14,7 +14,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { checkDirectory } from '../../storage/check-access.ts';
 import { readDataOwner } from '../../storage/node-file.ts';
 import { findOtherDataDir, managesCertificates, renewalFailureHint } from './managed-directory.ts';
-import { planRenewal, type RenewalInput, reissue } from './own-certificates.ts';
+import { planRenewal, type RenewalInput, reissue, restrictKeys } from './own-certificates.ts';
 
 export interface StartupRenewal {
   /** The certificates that were issued, or in a dry run would be. */
@@ -37,7 +37,8 @@ export async function renewAtStartup(
     : stored;
   const input: RenewalInput = { nodeName, managed, file, now: new Date() };
   try {
-    const { due } = await planRenewal(input);
+    const { due, foreign } = await planRenewal(input);
+    if (mode === 'write') await restrictKeys(directory, foreign, log);
     if (due.length > 0) await checkDirectory(directory);
     if (mode === 'write') await reissue(due, input, log);
     return { files: due.map(({ base }) => join(directory, `${base}.pem`)) };
