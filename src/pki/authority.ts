@@ -126,6 +126,7 @@ function checkNotExpired(authority: Authority, now: Date): void {
   if (authority.notAfter <= now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
       hint: "all certificates issued by this CA have also expired: run 'mokv cert rotate-ca trust', then run the next rotation step with --force",
+      metadata: { reason: 'unusable-ca' },
     });
   }
 }
@@ -180,6 +181,7 @@ function signingAlgorithmOf(
   if (type === 'ec' && namedCurve !== undefined) return { name: 'ECDSA', namedCurve };
   throw new MokvError('CONFIG', `unsupported CA key type ${type}`, {
     hint: 'use an RSA key or an ECDSA key on P-256, P-384 or P-521',
+    metadata: { reason: 'unusable-ca' },
   });
 }
 

@@ -34,8 +34,9 @@ export type ErrorReason =
   | ('no-cluster' | 'other-cluster' | 'no-authority' | 'overload' | 'store-full' | 'too-large')
   | ('no-credential' | 'invalid-token' | 'wrong-password' | 'encoding' | 'recipe')
   | ('ambiguous-time' | 'kept-versions' | 'no-counter' | 'no-lease' | 'overflow')
-  // Never sent by a node.
-  | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved');
+  // Only the process that creates these reads them.
+  | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved')
+  | ('handshake' | 'unusable-ca');
 
 /** A newer node may send a reason that is not listed. */
 export type ErrorMetadata = Readonly<Record<string, string> & { reason?: ErrorReason }>;

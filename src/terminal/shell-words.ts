@@ -218,7 +218,9 @@ export function joinLines(text: string): string {
     .join('; ');
 }
 
-/** Rewrites a shell's `a && b` for the REPL, which has no `&&` but stops at the first error. */
+/** Rewrites a shell's `a && b` for the REPL, which has no `&&` but stops at the first error. Skips quoted words. */
 export function asReplSteps(line: string): string {
-  return line.replaceAll(' && ', '; ');
+  return line.replace(/(?<=[ =]| -\w)(?:'[^']*'|\\.)+| && /g, (text) =>
+    text === ' && ' ? '; ' : text,
+  );
 }

@@ -3,20 +3,18 @@ import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { samplesMax } from '../../shared/keys/key-samples.ts';
+import { advice, type Hint } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import type { CommandContext, LocalRun } from '../framework/command-context.ts';
-import { keyToPaste } from '../framework/output/key-to-paste.ts';
+import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { isJson } from '../framework/output/output.ts';
 import { slashHint } from './slash-hint.ts';
 
 /** The keys that were not found, plus the command to suggest if a key turns out to be a folder. */
 interface AbsentKeys {
   readonly keys: readonly string[];
-  /** The part of the suggested command that precedes the folder name, such as `get --prefix`. */
-  readonly command: string;
-  /** The part of the suggested command that follows the folder name. */
-  readonly rest?: string;
+  readonly suggest: (folder: string) => Hint;
 }
 
 /**
@@ -27,13 +25,12 @@ export async function folderHint(
   context: CommandContext,
   client: KvClient,
   read: ReadOptions,
-  { keys, command, rest }: AbsentKeys,
-): Promise<string | undefined> {
+  { keys, suggest }: AbsentKeys,
+): Promise<Hint | undefined> {
   for (const key of keys.slice(0, samplesMax)) {
     const prefix = asFolder(key);
     if ((await orFailure(hasKey(client, { prefix }, read))) === true) {
-      const words = [command, keyToPaste(context, prefix), rest].filter(Boolean);
-      return `${quoted(prefix)} is a folder; try: mokv ${words.join(' ')}`;
+      return advice`${quoted(prefix)} is a folder; try: ${suggest(relativeKeyPath(context, prefix))}`;
     }
     const slashSuggestion = await slashHint(context, client, read, key);
     if (slashSuggestion !== undefined) return slashSuggestion;

@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { shellWord } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
 import { checkFolderIsKnown } from '../advice/check-path.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -76,7 +76,7 @@ function requireFolder(run: Run<typeof cdFlags>, target: Target): Promise<string
       return target.prefix;
     }
     if (found !== undefined) return found;
-    const hint = `the folder has no keys that you can read; to enter it anyway: cd -f ${shellWord(target.path)}`;
+    const hint = `the folder has no keys that you can read; to enter it anyway: ${sh`cd -f ${target.path}`}`;
     throw await folderNotFound(run, client, call, { ...target, fallbackHint: hint });
   });
 }

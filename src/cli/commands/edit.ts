@@ -3,13 +3,14 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
 import type { Condition } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { hintOf, MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { rethrowTemporaryError } from '../../shared/files/temporary-directory.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withCtrlCIntercepted } from '../../supervisor/process/intercept-signal.ts';
 import { runChild } from '../../supervisor/process/run-child.ts';
@@ -56,6 +57,8 @@ export const command = defineCommand({
 });
 
 /** Opens a copy of the value in an editor and saves it with compare-and-swap. */
+const suggest = (folder: string) => sh`mokv list ${folder}`;
+
 async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
   const before = await readOriginal(run, key);
   const saved = await withCopy(run, key, before.value, async (path) => {
@@ -75,7 +78,7 @@ async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
   if (saved === undefined) {
     const isAbsent = before.condition.type === 'absent';
     const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
-    const hintRequest = { keys: isAbsent ? [key] : [], command: 'list' };
+    const hintRequest = { keys: isAbsent ? [key] : [], suggest };
     const hint = await withClient(run, (client, call) =>
       folderHint(run, client, call, hintRequest),
     );
@@ -117,7 +120,7 @@ async function withCopy<Result>(
       await write(run.stderr, formatStderrMessage(note, hint));
       throw error;
     }
-    throw wrapError(cause, { hint: cause.hint ? `${cause.hint}; ${hint}` : hint });
+    throw wrapError(cause, { hint: cause.hint ? advice`${hintOf(cause)}; ${hint}` : hint });
   } finally {
     if (!isKept) await rm(directory, { recursive: true, force: true });
   }
@@ -208,10 +211,10 @@ async function readOriginal(run: Run, key: string): Promise<OriginalValue> {
 /** An empty editor would hide that the user has named a folder. */
 async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
   if (!key.endsWith('/') || isLiteral(run)) return undefined;
-  const request = { keys: [key], command: 'list' };
+  const request = { keys: [key], suggest };
   const found = await withClient(run, (client, call) => folderHint(run, client, call, request));
   if (found === undefined) return undefined;
-  const hint = `if you mean it, put -- before the key; ${found}`;
+  const hint = advice`if you mean it, put -- before the key; ${found}`;
   return { check: 'folder-as-key', message: `this creates a key named ${quoted(key)}`, hint };
 }
 

@@ -1,4 +1,5 @@
 import { hasKey, readKeys } from '../../client/keys/read-keys.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { folderCandidates, folderHint } from '../advice/folder-hint.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { argument } from '../framework/arguments/flags.ts';
@@ -45,7 +46,8 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
   const { items, absent, folderSuggestion } = await withReadClient(run, async (client, read) => {
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
-    const hintRequest = { keys: folderCandidates(run, absent), command: 'exists --prefix' };
+    const suggest = (folder: string) => sh`mokv exists --prefix=${folder}`;
+    const hintRequest = { keys: folderCandidates(run, absent), suggest };
     return { items, absent, folderSuggestion: await folderHint(run, client, read, hintRequest) };
   });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));

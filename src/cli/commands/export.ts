@@ -4,6 +4,7 @@ import { isMissingMethod } from '../../client/unsupported-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
@@ -175,7 +176,7 @@ async function withoutExpiring(run: LocalRun, items: readonly Item[]): Promise<I
 function missingSlashError(place: FolderContext, prefix: string): MokvError {
   const path = relativeKeyPath(place, prefix);
   return new MokvError('USAGE', `prefix ${quoted(prefix)} does not end with /`, {
-    hint: `use ${shellWord(`${path}/`)} for the folder, or --prefix ${shellWord(path)} for the literal prefix`,
+    hint: `use ${shellWord(`${path}/`)} for the folder, or ${sh`--prefix=${path}`} for the literal prefix`,
   });
 }
 

@@ -2,6 +2,7 @@ import { readAsOf, readKeys, readKeysAt } from '../../client/keys/read-keys.ts';
 import type { ItemRead, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import { authorLine } from '../../terminal/author-line.ts';
 import { textOf } from '../../terminal/styled-text.ts';
@@ -92,7 +93,8 @@ async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promis
   const { items, absent, hint } = await withReadClient(run, async (client, read) => {
     const items = await readKeysAsOf(client, keys, options, read);
     const absent = options.default === undefined ? keys.filter((_, index) => !items[index]) : [];
-    const hint = await folderHint(run, client, read, { keys: absent, command: 'get --prefix' });
+    const suggest = (folder: string) => sh`mokv get --prefix=${folder}`;
+    const hint = await folderHint(run, client, read, { keys: absent, suggest });
     return { items, absent, hint };
   });
   const defaultValue = options.default === undefined ? undefined : Buffer.from(options.default);

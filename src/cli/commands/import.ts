@@ -3,8 +3,8 @@ import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { count } from '../../shared/text/quantity.ts';
-import { shellWord } from '../../shared/text/shell-word.ts';
 import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
 import { readJsonRecords } from '../../trees/formats/json-records.ts';
 import { ExportReader } from '../../trees/formats/read-export.ts';
@@ -14,7 +14,7 @@ import { argument, flag } from '../framework/arguments/flags.ts';
 import { openInput } from '../framework/arguments/read-input.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
-import { keyToPaste } from '../framework/output/key-to-paste.ts';
+import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import { checkSafety, warnOrRefuse } from '../framework/safety.ts';
@@ -96,8 +96,8 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
 function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): unknown {
   if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
   const { prefix } = run.options;
-  const flags = prefix ? ` --prefix ${keyToPaste(run, prefix, 'PREFIX')}` : '';
-  const hint = `import only reads exports; for a config file, run: mokv apply ${shellWord(file)}${flags}`;
+  const apply = sh`mokv apply ${file} --prefix=${prefix ? relativeKeyPath(run, prefix) : undefined}`;
+  const hint = advice`import only reads exports; for a config file, run: ${apply}`;
   return wrapError(error, { hint });
 }
 

@@ -9,6 +9,7 @@ import { managedFileIn, readManagedFile } from '../../node/config/managed-file.t
 import { findExistingName, type InitResult, initNode } from '../../node/start/init-node.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { defineCommand, type LocalRun } from '../framework/command-context.ts';
 import { configVariables } from '../framework/environment.ts';
@@ -168,7 +169,7 @@ function formatNextStep(
     .filter(
       (key) => (flags[key] ?? '') !== '' && !(key in file.settings) && key !== 'start-join-addrs',
     )
-    .map((key) => ` --${key} ${shellWord(String(flags[key]))}`);
+    .map((key) => ` ${sh`--${key}=${String(flags[key])}`}`);
   const isSystem = flags[configFileKey] === systemConfigFile;
   const service = hasData ? 'sudo systemctl restart mokv' : 'sudo systemctl enable --now mokv';
   const start = isSystem ? service : `mokv serve${needed.join('')}`;

@@ -2,7 +2,7 @@ import { underPrefix } from '../../client/keys/key-range.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { escapePattern, hasPatternCharacters } from '../../shared/keys/key-pattern.ts';
-import { shellWord } from '../../shared/text/shell-word.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { splitPath } from '../../terminal/key-path.ts';
 import { quoteWord } from '../../terminal/shell-words.ts';
@@ -14,7 +14,7 @@ import { consistencyFlags, withReadClient } from '../framework/arguments/consist
 import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { emptySelectionError, type Selection } from '../framework/arguments/key-selection.ts';
 import { defineCommand, type Run, withOptions } from '../framework/command-context.ts';
-import { keyToPaste } from '../framework/output/key-to-paste.ts';
+import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printNote } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { command as list } from './list.ts';
@@ -88,8 +88,7 @@ async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<v
     await reportEmpty(run, selection, path, shown.length);
     const last = shown.at(-1);
     if (last === undefined || entries.length === shown.length) return;
-    const after = keyToPaste(run, nameOf(last), 'KEY');
-    const hint = `to see more, add --after ${after}`;
+    const hint = `to see more, add ${sh`--after=${relativeKeyPath(run, nameOf(last))}`}`;
     await printNote(run, `only the first ${limit} entries are shown`, hint);
   });
 }
@@ -110,7 +109,7 @@ async function selectionAt(
   if (!hasPatternCharacters(path)) {
     const fallbackHint = path.endsWith('/')
       ? undefined
-      : `to list names with this prefix: ls ${shellWord(`${path}*`)}`;
+      : `to list names with this prefix: ${sh`ls ${path}*`}`;
     throw await folderNotFound(run, client, read, { ...target, fallbackHint });
   }
   const { base, rest } = splitPath(run.folder?.prefix ?? '', path);

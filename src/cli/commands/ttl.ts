@@ -2,6 +2,7 @@ import type { CallOptions, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure } from '../../shared/failures.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { count, formatTtl } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { folderHint } from '../advice/folder-hint.ts';
@@ -121,12 +122,10 @@ async function notFound(
   key: string,
 ): Promise<MokvError> {
   const { set, clear } = run.options;
-  const rest = clear
-    ? '--clear'
-    : set === undefined
-      ? ''
-      : `--set ${set % 1000 === 0 ? `${set / 1000}s` : `${set}ms`}`;
-  const hint = await folderHint(run, client, call, { keys: [key], command: 'ttl --prefix', rest });
+  const ttl = set && (set % 1000 === 0 ? `${set / 1000}s` : `${set}ms`);
+  const suggest = (folder: string) =>
+    advice`${sh`mokv ttl --prefix=${folder} --set=${ttl}`}${clear ? ' --clear' : ''}`;
+  const hint = await folderHint(run, client, call, { keys: [key], suggest });
   return keysNotFound(run, 'ttl', [key], hint);
 }
 

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline';
 import type { SubjectChange } from '../../client/administration/access-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
 import { confirmFlags } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -107,7 +108,7 @@ async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
   if (!hasFile && run.stderr.isTTY)
     await printNote(
       run,
-      `to issue credentials for ${name}: mokv user issue ${name} --out ${name}.mokv`,
+      `to issue credentials for ${name}: ${sh`mokv user issue ${name} --out=${name}.mokv`}`,
     );
 }
 
@@ -122,7 +123,7 @@ async function warnIfRevoked(run: Run, name: string): Promise<void> {
   if (!revokedMs) return;
   noteWriter(run)(
     `the certificates and access files issued to ${name} before ${formatTime(revokedMs)} remain revoked`,
-    `replace them with 'mokv user issue ${name} --out FILE'; to reset a user without revoking them, use 'mokv user remove ${name} --keep-certificates'`,
+    advice`replace them with '${sh`mokv user issue ${name} --out=FILE`}'; to reset a user without revoking them, use '${sh`mokv user remove ${name} --keep-certificates`}'`,
   );
 }
 
@@ -148,7 +149,7 @@ async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<
 async function readPassword(context: CommandContext, user: string): Promise<string> {
   if (context.clients !== undefined) {
     throw new MokvError('USAGE', 'cannot hide password input in the REPL', {
-      hint: `run 'mokv user passwd ${user}' outside the REPL`,
+      hint: advice`run '${sh`mokv user passwd ${user}`}' outside the REPL`,
     });
   }
   const password = context.stdin.isTTY

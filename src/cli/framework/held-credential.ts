@@ -5,8 +5,8 @@ import { importFolder } from '../../client/contexts/context-file.ts';
 import type { Sourced } from '../../client/contexts/resolve-security.ts';
 import { formatTimeLeft } from '../../client/health/active-certificates.ts';
 import { commonNameOf, expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { formatTime } from '../../shared/text/quantity.ts';
-import { shellWord } from '../../shared/text/shell-word.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { variableNames } from './environment.ts';
 
@@ -67,14 +67,14 @@ export class HeldCredential {
   #hint(user: string): string {
     const { value, source } = this.#origin;
     const [layer, name] = source.split(' ');
-    const issue = `mokv ${this.security.token ? 'token create' : 'user issue'} ${shellWord(user)}`;
-    const askForFile = `ask an administrator to run '${issue} --out FILE'`;
+    const issue = this.security.token ? ['token', 'create'] : ['user', 'issue'];
+    const askForFile = `ask an administrator to run '${sh`mokv ${issue} ${user} --out=FILE`}'`;
     if (layer === 'env' && name === variableNames.access)
       return `${askForFile}, then put the file's contents in ${name}`;
     if (layer === 'context' && basename(dirname(value)) === importFolder)
-      return `${askForFile}, then run: mokv context import FILE --name ${name} --force`;
+      return `${askForFile}, then run: ${sh`mokv context import FILE --name=${name} --force`}`;
     return this.security.token
-      ? `ask an administrator to run '${issue}', then put the new token in ${value}`
+      ? `ask an administrator to run '${sh`mokv ${issue} ${user}`}', then put the new token in ${value}`
       : `renew ${value} and its key with 'mokv cert renew' on a host that has the CA key, or through your own CA`;
   }
 }

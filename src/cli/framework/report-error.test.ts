@@ -3,6 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
+import { advice } from '../../shared/text/hint.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { reportError } from './report-error.ts';
@@ -13,7 +14,11 @@ it.each([
   ['dev', devQuorumHint, noLeader],
   ['dev', devQuorumHint, wrapError(noLeader, { code: 'UNHEALTHY' })],
   ['dev', 'see the file', wrapError(noLeader, { hint: 'see the file' })],
-  ['dev', `go stale; ${devQuorumHint}`, wrapError(noLeader, { hint: 'go stale; recover' })],
+  [
+    'dev',
+    `go stale; ${devQuorumHint}`,
+    wrapError(noLeader, { hint: advice`go stale; ${noLeader.hint}` }),
+  ],
   ['serve', 'recover', noLeader],
 ] as const)('the console of %s --top shows the hint "%s"', async (type, hint, error) => {
   const [show, onReport] = [vi.fn(), vi.fn()];

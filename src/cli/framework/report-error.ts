@@ -1,6 +1,6 @@
 import { hintOf, MokvError, messageOf } from '../../shared/errors.ts';
 import { errorChain, wrapError } from '../../shared/failures.ts';
-import { advice, sh } from '../../shared/text/hint.ts';
+import { Advice, advice, sh } from '../../shared/text/hint.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { redactSecrets } from '../../shared/text/secret-text.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
@@ -46,8 +46,10 @@ export async function reportError(
  */
 function withDevHint(error: unknown): unknown {
   const noLeader = errorChain(error).findLast(({ code }) => code === 'NO_LEADER');
-  if (!(noLeader?.hint && error instanceof MokvError)) return error;
-  return wrapError(error, { hint: error.hint?.replace(noLeader.hint, devQuorumHint) });
+  if (!(noLeader?.hint && error instanceof MokvError && error.hint)) return error;
+  const { parts } = advice`${hintOf(error)}`;
+  const hint = new Advice(parts.map((part) => (part === noLeader.hint ? devQuorumHint : part)));
+  return wrapError(error, { hint });
 }
 
 /** Formats an error for stderr and determines the exit code. */

@@ -5,7 +5,7 @@ import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { advice, type Hint, mokvCommand, sh } from '../../shared/text/hint.ts';
-import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
+import { asReplSteps, splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import { valuesOf } from './arguments/split-words.ts';
 import { formatStderrMessage } from './output/output.ts';
 import { parseCommand } from './parse-command.ts';
@@ -89,6 +89,13 @@ it.each([
     ]);
     expect([parsed.unknown, parsed.risk, parsed.isJson], lines[at]).toEqual([[], undefined, false]);
   }
+});
+
+it('the steps of a fix keep their words in the REPL', () => {
+  const lines = cases.map(({ hint }) => printed(hint));
+  expect(lines.map((line) => asReplSteps(`${line} && ${line}`))).toEqual(
+    lines.map((line) => `${line}; ${line}`),
+  );
 });
 
 it('prints a placeholder for a word that a terminal would change', () => {

@@ -195,6 +195,7 @@ function withDirectConnectionHint(error: unknown): unknown {
     hint:
       'this call needs a direct connection to the node and cannot be forwarded; ' +
       "run 'mokv member list' to see whether the node is up",
+    metadata: error.metadata,
     cause: error.cause,
   });
 }

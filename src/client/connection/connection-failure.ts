@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
-import { MokvError } from '../../shared/errors.ts';
+import { type ErrorDetails, MokvError } from '../../shared/errors.ts';
 import {
   describeVerifyError,
   isValidityError,
@@ -9,6 +9,7 @@ import {
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
 import { connectTls } from '../../shared/net/tls-client.ts';
+import { advice } from '../../shared/text/hint.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { systemCa } from '../contexts/connection-environment.ts';
 import { optionNames } from '../option-names.ts';
@@ -21,17 +22,24 @@ const limits = {
 
 const wrongPortHint = "use the node's rpc-port (default: 8400), not its gossip or metrics port";
 
-/** The `reason` metadata value for errors where the client and server are incompatible. */
-const incompatible = 'misfit';
+/** A failed attempt to connect. The parts of its message let a caller list the servers that share a problem. */
+export class ConnectError extends MokvError {
+  readonly address: string;
+  readonly problem: string;
 
-const unresolved = 'cannot resolve the host name';
+  constructor(address: string, problem: string, details?: ErrorDetails) {
+    super('UNAVAILABLE', `cannot connect to ${address}: ${problem}`, details);
+    this.address = address;
+    this.problem = problem;
+  }
+}
 
 /** The CLI replaces this hint with one that shows where the address was configured. */
-export const unreachableHint = 'check that the node is running and the address is correct';
+export const unreachableHint = advice`check that the node is running and the address is correct`;
 
 /** Whether the client and server are incompatible, e.g. because only one of them uses TLS. */
 export function isIncompatible({ metadata }: MokvError): boolean {
-  return metadata.reason === incompatible;
+  return metadata.reason === 'misfit';
 }
 
 /**
@@ -191,7 +199,7 @@ function caHint(cacert: string): string {
 
 function networkError(error: NodeJS.ErrnoException, address: string): MokvError {
   if (error.code === 'ECONNREFUSED') {
-    return new MokvError('UNAVAILABLE', `cannot connect to ${address}: connection refused`, {
+    return new ConnectError(address, 'connection refused', {
       hint: unreachableHint,
       cause: error,
       metadata: { refused: address },
@@ -203,12 +211,16 @@ function networkError(error: NodeJS.ErrnoException, address: string): MokvError 
 }
 
 export function unresolvedError(address: string, cause?: unknown): MokvError {
-  return unavailable(address, unresolved, 'check the endpoint and DNS', cause);
+  return new ConnectError(address, 'cannot resolve the host name', {
+    hint: 'check the endpoint and DNS',
+    cause,
+    metadata: { reason: 'unresolved' },
+  });
 }
 
 /** Whether the call failed because a host name has no address, so that the server was never contacted. */
-export function isUnresolved({ message }: MokvError): boolean {
-  return message.endsWith(unresolved);
+export function isUnresolved({ metadata }: MokvError): boolean {
+  return metadata.reason === 'unresolved';
 }
 
 function connectionClosedError(address: string): MokvError {
@@ -241,7 +253,7 @@ function formatAlert(code: string): string {
 }
 
 function unavailable(address: string, reason: string, hint: string, cause?: unknown): MokvError {
-  return new MokvError('UNAVAILABLE', `cannot connect to ${address}: ${reason}`, { hint, cause });
+  return new ConnectError(address, reason, { hint, cause });
 }
 
 /** Creates a connection error that retrying cannot fix. */
@@ -251,8 +263,7 @@ function incompatibleError(
   hint: string,
   cause?: unknown,
 ): MokvError {
-  const message = `cannot connect to ${address}: ${reason}`;
-  return new MokvError('UNAVAILABLE', message, { hint, cause, metadata: { reason: incompatible } });
+  return new ConnectError(address, reason, { hint, cause, metadata: { reason: 'misfit' } });
 }
 
 /** Servers do not report why they reject a client certificate, so inspect it locally for a likely cause. */

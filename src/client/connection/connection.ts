@@ -11,7 +11,7 @@ import { type DialTarget, resolver } from '../../shared/net/resolver.ts';
 import { type AttemptControl, type CallLimits, pause, remainingMs } from './call-limits.ts';
 import { type FailedCall, malformedResponse } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
-import { diagnoseConnection, unresolvedError } from './connection-failure.ts';
+import { ConnectError, diagnoseConnection, unresolvedError } from './connection-failure.ts';
 import type { ClientSecurity } from './credentials.ts';
 import type { Http2Session } from './http2-session.ts';
 import { type CallListener, MessageQueue, OpenCall } from './open-call.ts';
@@ -292,8 +292,7 @@ export class Connection {
 
   #timeoutError(): MokvError {
     if (resolver.isUnresolved(this.#endpoint.host)) return unresolvedError(this.address);
-    const message = `cannot connect to ${this.address}: timed out`;
-    return new MokvError('UNAVAILABLE', message, {
+    return new ConnectError(this.address, 'timed out', {
       hint: 'check the address and any firewall rules',
     });
   }

@@ -14,7 +14,6 @@ import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readCredentialFile } from '../../shared/files/small-file.ts';
 import {
   buildSecureContext,
-  keyMismatchText,
   type PemCertificate,
   parseCertificates,
   parseKeyPair,
@@ -25,6 +24,7 @@ import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
 import { commonNameOf, describeValidityError } from '../../shared/net/certificate-validity.ts';
 import { type DialTarget, dialOptions } from '../../shared/net/resolver.ts';
 import { sniOptions } from '../../shared/net/tls-client.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
@@ -108,7 +108,7 @@ async function retryKeyMismatch(load: () => Credentials): Promise<Credentials> {
     try {
       return load();
     } catch (error) {
-      if (!(error instanceof MokvError) || !error.message.includes(keyMismatchText)) throw error;
+      if (!(error instanceof MokvError) || error.metadata.reason !== 'key-mismatch') throw error;
     }
     await delay(pauseMs);
   }
@@ -120,13 +120,16 @@ function noCredentialsError(
   { message, cause }: MokvError,
   { endpoints }: ResolvedConnection,
 ): MokvError {
-  const existing = `run 'mokv context import FILE', or pass ${optionNames.certificates} (without TLS: ${optionNames.plainText})`;
+  const existing = advice`run '${sh`mokv context import FILE`}', or pass ${optionNames.certificates} (without TLS: ${optionNames.plainText})`;
   const [problem, hint] =
     endpoints.source === 'default'
-      ? ['no cluster found', `start one with 'mokv dev' (temporary) or 'mokv serve'; to reach`]
+      ? [
+          'no cluster found',
+          advice`start one with '${sh`mokv dev`}' (temporary) or '${sh`mokv serve`}'; to reach`,
+        ]
       : [`no credentials for ${endpoints.value.join()}`, 'to reach'];
   return new MokvError('CONFIG', `${problem}: ${message}`, {
-    hint: `${hint} an existing cluster, ${existing}`,
+    hint: advice`${hint} an existing cluster, ${existing}`,
     cause,
   });
 }

@@ -3,6 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
+import { sh } from '../../shared/text/hint.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 import type { SavedContexts } from './parse-contexts.ts';
 
@@ -37,7 +38,7 @@ export function readContextText(path: string): string | undefined {
 function unsafeModeError(path: string, mode: number): MokvError {
   const bits = (mode & 0o777).toString(8).padStart(4, '0');
   return new MokvError('FILE_PERMISSION', `${path} is accessible by other users (mode ${bits})`, {
-    hint: `chmod 600 ${path}`,
+    hint: sh`chmod 600 ${path}`,
   });
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { defaultPort, splitEndpoints } from '../../shared/net/host-port.ts';
 import { ownValue } from '../../shared/own-value.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
@@ -200,7 +201,7 @@ function restrictTokenScope(layers: readonly Layer[], context: Layer): readonly 
     const message = `${given.source} could send the token from ${tokenFile.source} to a different cluster`;
     const alternative = tokenFile.content
       ? 'get an access file for that address'
-      : `pass --token-file ${tokenFile.value}`;
+      : `pass ${sh`--token-file=${tokenFile.value}`}`;
     throw new MokvError('USAGE', message, {
       hint: `retry without ${given.source}, or ${alternative}`,
     });
@@ -337,7 +338,7 @@ export function getContext({ contexts }: SavedContexts, name: string): SavedCont
   throw new MokvError('NOT_FOUND', `context ${quoted(name)} not found`, {
     hint:
       names.length === 0
-        ? `create it with 'mokv context add ${name} -e HOST:PORT'`
+        ? advice`create it with '${sh`mokv context add ${name} -e=HOST:PORT`}'`
         : `available contexts: ${names.join(', ')}`,
   });
 }

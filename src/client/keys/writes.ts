@@ -1,7 +1,7 @@
 import type { api } from '../../api/gen/messages.js';
 import { keysService, type Method } from '../../api/services.ts';
 import { isDefinitiveFailure } from '../../shared/cluster/leader-errors.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { hintOf, MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
@@ -176,8 +176,7 @@ export class Writes {
 
 /** Wraps a failure as UNAVAILABLE, so that the call is retried on another server. */
 export function asRetryable(failure: MokvError): MokvError {
-  const { message, hint } = failure;
-  return new MokvError('UNAVAILABLE', message, { hint, cause: failure });
+  return new MokvError('UNAVAILABLE', failure.message, { hint: hintOf(failure), cause: failure });
 }
 
 /** Rejects unless the server deduplicates writes by request ID. */

@@ -102,9 +102,9 @@ export function expiredDeadlineError(): MokvError {
 /** Adds the caller's idle timeout (`patienceMs`), if set, to the error message. */
 export function idleTimeoutError(failure: MokvError, { patienceMs }: CallOptions): MokvError {
   if (patienceMs === undefined) return failure;
-  const { code, message, hint, metadata } = failure;
+  const { code, message, metadata } = failure;
   return new MokvError(code, `gave up after ${patienceMs / 1000} s: ${message}`, {
-    hint,
+    hint: hintOf(failure),
     metadata,
     cause: failure,
   });

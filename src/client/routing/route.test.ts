@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { ConnectError } from '../connection/connection-failure.ts';
 import { Route, type Step } from './route.ts';
 
 describe('Route', () => {
@@ -53,8 +54,9 @@ describe('Route', () => {
   it('reports a connection error once for all servers that have it', () => {
     const route = routeOver(['a:1', 'b:1', 'c:1']);
     route.next();
-    for (const text of ['a:1: unknown CA', 'b:1: timed out', 'c:1: unknown CA'])
-      route.next(failed('UNAVAILABLE', `cannot connect to ${text}`));
+    route.next(new ConnectError('a:1', 'unknown CA'));
+    route.next(new ConnectError('b:1', 'timed out'));
+    route.next(new ConnectError('c:1', 'unknown CA'));
     expect(route.summary().message).toBe(
       'cannot connect to a:1, c:1: unknown CA; cannot connect to b:1: timed out',
     );

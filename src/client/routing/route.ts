@@ -1,9 +1,9 @@
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { hintOf, MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
-import { isIncompatible, isUnresolved } from '../connection/connection-failure.ts';
+import { ConnectError, isIncompatible, isUnresolved } from '../connection/connection-failure.ts';
 import { optionNames } from '../option-names.ts';
 import { isDefinitiveResponse } from './call-errors.ts';
 
@@ -145,12 +145,12 @@ export class Route {
     const refused = failures.flatMap(({ metadata }) => metadata.refused ?? []).join();
     const shared = failures.every(isIncompatible) ? first.metadata : undefined;
     const metadata = refused ? { refused } : shared;
-    const { hint } =
+    const telling =
       failures.find(isWrongCluster) ??
       failures.find(isIncompatible) ??
       failures.find(isStaleNodeError) ??
       first;
-    return new MokvError('UNAVAILABLE', reasons, { hint, cause: first, metadata });
+    return new MokvError('UNAVAILABLE', reasons, { hint: hintOf(telling), cause: first, metadata });
   }
 
   get #lastResponse(): MokvError | undefined {
@@ -193,17 +193,16 @@ export class Route {
 
 /** Joins the failures' messages, listing together the servers that were unreachable for the same reason. */
 function joinMessages(failures: readonly MokvError[]): string {
-  const parts = failures.map(({ message }) => {
-    const [, address, reason = message] = /^cannot connect to (\S+)(: .*)/s.exec(message) ?? [];
-    return { address, reason };
-  });
-  return Array.from(
-    Map.groupBy(parts, ({ reason }) => reason),
-    ([reason, group]) => {
-      const addresses = group.map(({ address }) => address).join(', ');
-      return addresses ? `cannot connect to ${addresses}${reason}` : reason;
-    },
-  ).join('; ');
+  const groups = Map.groupBy(failures, (one) => (isConnectError(one) ? one.problem : one));
+  return Array.from(groups, ([problem, group]) => {
+    const addresses = group.filter(isConnectError).map(({ address }) => address);
+    return (typeof problem === 'string' ? new ConnectError(addresses.join(', '), problem) : problem)
+      .message;
+  }).join('; ');
+}
+
+function isConnectError(error: MokvError): error is ConnectError {
+  return error instanceof ConnectError;
 }
 
 /** Returns the leader's address if the failure is a redirect from a follower. */

@@ -1,3 +1,4 @@
+import { sh } from '../../shared/text/hint.ts';
 import type { ResolvedConnection } from '../contexts/resolve-connection.ts';
 import type { PinOptions, PinSource } from './cluster-succession.ts';
 
@@ -16,7 +17,7 @@ export function savedPinOptions(
           'MOKV_ACCESS',
           'get a new access file from an administrator: mokv user issue NAME --out FILE',
         ]
-      : [`context ${name}`, `pin it to this cluster: mokv context test ${name} --pin`];
+      : [`context ${name}`, `pin it to this cluster: ${sh`mokv context test ${name} --pin`}`];
   const check =
     name === undefined
       ? 'check that MOKV_ACCESS holds the right file'

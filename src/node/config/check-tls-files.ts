@@ -10,9 +10,10 @@ import {
 } from '../../pki/inspect-certificate.ts';
 import { anyServerName } from '../../shared/cluster/names.ts';
 import { MokvError, withHint } from '../../shared/errors.ts';
-import { isMissingFile } from '../../shared/files/file-error.ts';
+import { isMissingFile, missingPathOf } from '../../shared/files/file-error.ts';
 import { expiresSoon, validityOf } from '../../shared/net/certificate-validity.ts';
 import { isLoopback } from '../../shared/net/host-port.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import type { NodeConfig, NodeSecurity } from './node-config.ts';
@@ -107,7 +108,7 @@ function certificateWarnings(content: TlsContent, now: Date): string[] {
  */
 function explainMissing(error: unknown): never {
   if (!isMissingFile(error)) throw error;
-  if (error.message.includes(`${systemCertDir}/`)) {
+  if (missingPathOf(error)?.startsWith(`${systemCertDir}/`)) {
     throw withHint(
       error,
       "run 'sudo mokv init' to create a cluster, or the line that 'mokv invite' prints on a member to join one; " +
@@ -226,7 +227,7 @@ function checkPeerNodeName({ path, certificate }: Pair, nodeName: string): strin
     {
       hint: hasCaKey(path)
         ? newPeerPairHint(path, nodeName)
-        : `set node-name to ${nodeId} if this is that node; otherwise run 'mokv cert node ${nodeName}' ` +
+        : `set node-name to ${nodeId} if this is that node; otherwise run '${sh`mokv cert node ${nodeName}`}' ` +
           'on the machine with the CA key and use the new files',
     },
   );
@@ -254,7 +255,7 @@ export function earlyAuthorityHint(directory: string): string {
 function expiryHint(pair: Pair): string {
   const directory = dirname(pair.path);
   if (!isIssuedByMokv(pair)) return renewalHint(pair, hostsOf(pair.facts));
-  if (hasCaKey(pair.path)) return `mokv cert renew --dir ${directory}`;
+  if (hasCaKey(pair.path)) return String(sh`mokv cert renew --dir=${directory}`);
   return `run 'mokv cert renew' on the machine with the CA key, then copy the new certificate and key to ${directory}`;
 }
 
@@ -266,7 +267,9 @@ function renewalHint(pair: Pair, hosts: readonly string[]): string {
   const { path } = pair;
   if (!isIssuedByMokv(pair))
     return `replace the certificate with one issued by its CA for ${hosts.join(', ')}`;
-  return `mokv cert server --dir ${dirname(path)} --name ${basename(path, '.pem')} --host ${hosts.join(',')} --force`;
+  return String(
+    sh`mokv cert server --dir=${dirname(path)} --name=${basename(path, '.pem')} --host=${hosts.join(',')} --force`,
+  );
 }
 
 /** Infers whether `mokv cert` issued the certificate, based on its kind and file names. */
@@ -289,8 +292,8 @@ function newPeerPairHint(path: string, nodeName: string): string {
   const directory = dirname(path);
   const base = join(directory, `${nodeName}-peer`);
   return (
-    `run mokv cert peer ${nodeName} --dir ${directory}, then start with ` +
-    `--peer-tls-cert-file ${base}.pem --peer-tls-key-file ${base}-key.pem`
+    `run ${sh`mokv cert peer ${nodeName} --dir=${directory}`}, then start with ` +
+    String(sh`--peer-tls-cert-file=${base}.pem --peer-tls-key-file=${base}-key.pem`)
   );
 }
 

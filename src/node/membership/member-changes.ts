@@ -13,6 +13,7 @@ import {
 import { checkNodeName } from '../../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
@@ -275,7 +276,7 @@ export class MemberChanges implements ClusterMembership {
       {
         hint: this.#server(id).isStaging
           ? 'it becomes a voter once it has caught up'
-          : `when it has caught up, run 'mokv member promote ${id}'`,
+          : `when it has caught up, run '${sh`mokv member promote ${id}`}'`,
       },
     );
   }

@@ -1,5 +1,6 @@
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { sh } from '../../shared/text/hint.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
@@ -165,7 +166,7 @@ export class MembershipReconciler {
   #refuse({ id: member, address }: Extract<Step, { type: 'refuse' }>): void {
     const observation = this.#observations.get(member);
     if (observation !== undefined) observation.isRefused = true;
-    const remedy = `mokv member add ${member} ${address}`;
+    const remedy = String(sh`mokv member add ${member} ${address}`);
     this.#options.log.warn({ member, remedy }, 'a node that was removed asks to join again');
   }
 

@@ -2,9 +2,10 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
-import { errnoCodeOf } from '../../shared/files/file-error.ts';
+import { errnoCodeOf, missingPathOf } from '../../shared/files/file-error.ts';
 import { readTextFile } from '../../shared/files/small-file.ts';
 import { describeRisk, type Risk, refusal } from '../../shared/safety-checks.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
@@ -185,8 +186,8 @@ function withClusterHint(error: unknown, config: NodeConfig): unknown {
   const isAlone = founders.length === 0 && startJoinAddresses.length === 0;
   if (isAlone || !(error instanceof MokvError) || missingPathOf(error) === undefined) return error;
   const instruction = founders.includes(nodeName)
-    ? `run 'mokv cert node ${founders.join(' ')}' on one machine`
-    : `run 'mokv cert node ${nodeName}' on the machine with the cluster's CA key`;
+    ? `run '${sh`mokv cert node ${founders}`}' on one machine`
+    : `run '${sh`mokv cert node ${nodeName}`}' on the machine with the cluster's CA key`;
   const hint = `${instruction}, then copy ~/.mokv/nodes/${nodeName} from that machine to this node's cert-dir`;
   const invitation =
     founders.length > 0
@@ -245,11 +246,4 @@ async function checkBackupDirectory(directory: string, log: Logger): Promise<voi
   });
   const reason = await race(checking, hanging);
   if (reason !== undefined) log.warn({ reason }, 'backup-dir cannot be used');
-}
-
-/** Returns the path of an ENOENT error in the cause chain. */
-function missingPathOf(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
-  if (errnoCodeOf(error) === 'ENOENT' && 'path' in error) return String(error.path);
-  return missingPathOf(error.cause);
 }

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { exists, type ReadFile, writeDataFile } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 
@@ -132,7 +133,7 @@ export function wrongNodeError(
 ): MokvError {
   const message = `${path}: the data belongs to node ${JSON.stringify(owner)}, but node-name is ${nodeId}`;
   return new MokvError('CONFIG', message, {
-    hint: `start with --node-name ${owner} to use this data; each additional node needs its own data-dir`,
+    hint: `start with ${sh`--node-name=${owner}`} to use this data; each additional node needs its own data-dir`,
   });
 }
 

@@ -1,6 +1,5 @@
 import { access, constants, mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf, rethrowFileError } from '../../shared/files/file-error.ts';
 import { cloneOrCopy } from '../../shared/files/replace-files.ts';
 import {
@@ -115,6 +114,6 @@ async function isLocked(path: string): Promise<boolean> {
     database.exec('PRAGMA schema_version');
     return false;
   } catch (error) {
-    return messageOf(error) === 'database is locked';
+    return error instanceof Error && 'errcode' in error && error.errcode === 5; // SQLITE_BUSY
   }
 }

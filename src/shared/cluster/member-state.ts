@@ -1,3 +1,4 @@
+import { sh } from '../text/hint.ts';
 import { majorityOf } from './majority.ts';
 
 /** A member that has not responded to the leader for this long is unreachable. */
@@ -120,5 +121,5 @@ export function onlyVoterHint(
 ): string {
   const successor = servers.find((server) => server.id !== id)?.id;
   if (!successor) return 'add another voter first';
-  return `to hand the cluster over to ${successor}, first run: mokv member promote ${successor}`;
+  return `to hand the cluster over to ${successor}, first run: ${sh`mokv member promote ${successor}`}`;
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MokvError, messageOf } from '../errors.ts';
+import { sh } from '../text/hint.ts';
 
 /**
  * Converts a file system error to a user-facing error. `action` is a verb such as "read". A MokvError is returned
@@ -13,7 +14,7 @@ export function toFileError(cause: unknown, action: string, path: string): MokvE
     case 'EACCES':
     case 'EPERM':
       return new MokvError('FILE_PERMISSION', `${failed}: permission denied`, {
-        hint: `check the permissions with: ls -ld ${path}`,
+        hint: `check the permissions with: ${sh`ls -ld ${path}`}`,
         cause,
       });
     case 'EROFS':
@@ -77,4 +78,11 @@ export function rethrowFileError(action: string, path: string): (error: unknown)
 /** For `catch`: turns a missing file into undefined, and rethrows other errors. */
 export function ignoreMissingFile(error: unknown): undefined {
   if (!isMissingFile(error)) throw error;
+}
+
+/** Returns the path of an ENOENT error in the cause chain. */
+export function missingPathOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (errnoCodeOf(error) === 'ENOENT' && 'path' in error) return String(error.path);
+  return missingPathOf(error.cause);
 }

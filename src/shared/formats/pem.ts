@@ -1,6 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { MokvError, messageOf } from '../errors.ts';
+import { shellWord } from '../text/shell-word.ts';
 
 /** PEM content and the name to use for it in errors. */
 export interface PemSource {
@@ -131,7 +132,7 @@ export function parsePrivateKey(source: PemSource): KeyObject {
       'CONFIG',
       `${name} is encrypted; passphrase-protected keys are not supported`,
       {
-        hint: `decrypt it with: openssl pkey -in ${name} -out new-key.pem`,
+        hint: `decrypt it with: openssl pkey -in ${shellWord(name)} -out new-key.pem`,
       },
     );
   }
@@ -152,17 +153,20 @@ export interface KeyPair {
   readonly key: KeyObject;
 }
 
-export const keyMismatchText = 'does not match certificate';
-
 /** Parses a certificate and its key, which may share a file. @throws CONFIG if they don't match. */
 export function parseKeyPair(certificates: PemSource, privateKey: PemSource): KeyPair {
   const all = parseCertificates(certificates);
   const key = parsePrivateKey(privateKey);
   const own = all.find(({ certificate }) => certificate.checkPrivateKey(key));
   if (own !== undefined) return { chain: [own, ...all.filter((one) => one !== own)], key };
-  throw new MokvError('CONFIG', `key ${privateKey.name} ${keyMismatchText} ${certificates.name}`, {
-    hint: 'use the private key that was generated with this certificate',
-  });
+  throw new MokvError(
+    'CONFIG',
+    `key ${privateKey.name} does not match certificate ${certificates.name}`,
+    {
+      hint: 'use the private key that was generated with this certificate',
+      metadata: { reason: 'key-mismatch' },
+    },
+  );
 }
 
 /** Builds the TLS `cert` and `key` options. See ca-bundle.ts for `ca`. */
@@ -198,7 +202,7 @@ function configError(message: string, cause: unknown, hint?: string): MokvError 
 function notPem(what: string, name: string): [message: string, hint: string] {
   return [
     `${name} contains no PEM ${what}: the file is binary, possibly PKCS #12 or a DER key`,
-    `convert it: openssl pkcs12 -noenc -in ${name}, or openssl pkey -inform der -in ${name}`,
+    `convert it: openssl pkcs12 -noenc -in ${shellWord(name)}, or openssl pkey -inform der -in ${shellWord(name)}`,
   ];
 }
 

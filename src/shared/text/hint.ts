@@ -20,7 +20,10 @@ export class Advice {
 export type Hint = string | Advice;
 
 /** Joins text and commands like a template literal, but leaves the program's name open. */
-export function advice(text: TemplateStringsArray, ...hints: readonly Hint[]): Advice {
+export function advice(
+  text: TemplateStringsArray,
+  ...hints: readonly (Hint | undefined)[]
+): Advice {
   const pieces = text.flatMap((one, at) => [one, hints[at] ?? '']);
   return new Advice(pieces.flatMap((one) => (typeof one === 'string' ? one : one.parts)));
 }

@@ -4,7 +4,7 @@ import { isPlainWord, quoteOrPlaceholder } from './shell-word.ts';
 it.each([
   ['jobs/1', 'jobs/1'],
   ['$(reboot)', "'$(reboot)'"],
-  ["\\';reboot;'", 'KEY'],
+  ["\\';reboot", "''\\\\''\\'';reboot'"],
   ['a\nb', 'KEY'],
   ['--all', 'KEY'],
 ])('%j is pasted as %s', (text, word) => {

@@ -13,7 +13,7 @@ export function isPasteable(text: string): boolean {
   return !/[\p{Cc}\p{Cf}\p{Cs}\ufffd]/u.test(text);
 }
 
-/** Quotes an untrusted name for a suggested command, or returns `placeholder` if it cannot be quoted portably. */
+/** Quotes an operand that is suggested without its command, or returns `placeholder` if it would not work as one. */
 export function quoteOrPlaceholder(text: string, placeholder: string): string {
-  return /^-|[\p{Cc}\p{Cf}\ufffd\\]/u.test(text) ? placeholder : shellWord(text);
+  return isPasteable(text) && !text.startsWith('-') ? shellWord(text) : placeholder;
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
 import { keepNamesHint } from '../../shared/keys/variable-names.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import type { Launcher } from '../process/launcher.ts';
@@ -123,7 +124,7 @@ export class Delivery {
       reporter.warn({
         check: 'shadowed-variable',
         message: `inherited environment variables take precedence over keys: ${shadowed.join(', ')}`,
-        hint: `unset them, or add ${shadowed.map((name) => `--skip-var ${name}`).join(' ')}`,
+        hint: `unset them, or add ${shadowed.map((name) => String(sh`--skip-var=${name}`)).join(' ')}`,
       });
     }
     this.#shadowed = shadowed;

@@ -2,6 +2,7 @@ import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { type OutputFile, toWriteError } from './staged-file.ts';
 
 /**
@@ -62,7 +63,7 @@ async function restrict(handle: FileHandle, stats: Stats, file: OutputFile): Pro
   } catch (error) {
     if (errnoCodeOf(error) !== 'EPERM') throw error;
     throw wrapError(toFileError(error, 'set the permissions of', file.path), {
-      hint: `change the file's owner: chown ${user} ${file.path}`,
+      hint: `change the file's owner: ${sh`chown ${user} ${file.path}`}`,
     });
   }
 }

@@ -21,6 +21,7 @@ import { wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
 import type { SmallFile } from '../../shared/files/small-file.ts';
+import { sh } from '../../shared/text/hint.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { copyAttributes } from './file-attributes.ts';
 
@@ -163,7 +164,7 @@ export function toWriteError(error: unknown, path: string): MokvError {
         hint: 'mount it read-write, or use a path on a writable volume',
       });
     case 'ENOENT':
-      return wrapError(failure, { hint: `create its directory: mkdir -p ${dirname(path)}` });
+      return wrapError(failure, { hint: `create its directory: ${sh`mkdir -p ${dirname(path)}`}` });
     default:
       return failure;
   }

@@ -5,7 +5,7 @@ import { lock } from '../../client/locks/lock.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { hasCode, orFailure, unreachableCodes, wrapError } from '../../shared/failures.ts';
-import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
+import { sh } from '../../shared/text/hint.ts';
 import type { Keys } from '../keys/key-entries.ts';
 import { checkWritePermission } from '../keys/write-permission.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
@@ -88,12 +88,9 @@ export class Rollout {
       state === 'halted'
         ? `rollout of revision ${revision} halted at ${instance}: ${reason}`
         : `${instance} has not finished applying revision ${revision}`;
-    const retry = `mokv delete ${quoteOrPlaceholder(this.status.key, 'KEY')}`;
+    const retry = String(sh`mokv delete ${this.status.key}`);
     const revert = changed
-      .map(
-        (prefix) =>
-          `mokv revert --prefix ${quoteOrPlaceholder(prefix, 'PREFIX')} --to ${good_revision}`,
-      )
+      .map((prefix) => String(sh`mokv revert --prefix=${prefix} --to=${good_revision}`))
       .join(' && ');
     const hint = `fix the keys, undo the change (${revert}), or retry it (${retry})`;
     return new MokvError('UNHEALTHY', message, { hint });
@@ -217,8 +214,8 @@ export class Rollout {
   /** Replaces the server's hint, which suggests a grant for a single key, with a grant for the whole rollout prefix. */
   readonly #explainDenial = (error: unknown): never => {
     if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
-    const folder = quoteOrPlaceholder(`${dirname(this.#lockName)}/`, 'NAME/');
-    const hint = `for --rolling, an admin must run: mokv user grant USER --read ${folder} --write ${folder}`;
+    const folder = `${dirname(this.#lockName)}/`;
+    const hint = `for --rolling, an admin must run: ${sh`mokv user grant USER --read=${folder} --write=${folder}`}`;
     throw wrapError(error, { hint });
   };
 

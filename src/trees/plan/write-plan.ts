@@ -1,7 +1,8 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { hintOf, MokvError } from '../../shared/errors.ts';
 import { orFailure, wrapError } from '../../shared/failures.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import { advice } from '../../shared/text/hint.ts';
 import type { TreeContext } from '../context.ts';
 import { readItems } from '../read-items.ts';
 import { buildTransaction, type PlannedChange, plannedRevision } from './plan.ts';
@@ -55,7 +56,7 @@ function withProgress(error: MokvError, done: number, total: number, retryHint: 
   const isUncertain = ['OUTCOME_UNKNOWN', 'CANCELLED'].includes(error.code);
   if (done === 0 && !isUncertain) return error;
   const progress = `${done} of ${total} changes were ${isUncertain ? 'confirmed' : 'applied'}`;
-  const hint = isUncertain || !error.hint ? retryHint : `${error.hint}; then ${retryHint}`;
+  const hint = isUncertain || !error.hint ? retryHint : advice`${hintOf(error)}; then ${retryHint}`;
   return wrapError(error, { message: `${error.message}; ${progress}`, hint });
 }
 

@@ -44,7 +44,7 @@ describe('header segments', () => {
     ['the certificate of "sam" has been revoked', '(credential rejected)'],
     [
       'n1:8400 rejected sam.pem: the certificate for "sam" expired on 2027-01-30',
-      '(credential expired)',
+      '(credential rejected)',
     ],
   ])('do not report an outage when %s', (reason, summary) => {
     const cause = new MokvError('UNAUTHENTICATED', reason);

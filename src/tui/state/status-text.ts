@@ -1,4 +1,4 @@
-import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
 import {
   formatAge,
   formatClock,
@@ -196,8 +196,7 @@ function connectionText(state: DashboardState, detail: Detail): string {
 
 /** Summarizes an authentication failure, so that it doesn't look like an outage. */
 function rejectionOf(cause: unknown): string | undefined {
-  if (!(cause instanceof MokvError) || cause.code !== 'UNAUTHENTICATED') return undefined;
-  return cause.message.includes(' expired') ? 'credential expired' : 'credential rejected';
+  return hasCode(cause, 'UNAUTHENTICATED') ? 'credential rejected' : undefined;
 }
 
 function clusterSegments(cluster: ClusterState): readonly Segment[] {

@@ -68,11 +68,11 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   }
   if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined))
     return overviewError(tool, name, message);
-  const why =
-    start > commandIndex(words) ? 'command flags must come after the command name' : message;
+  const order =
+    start > commandIndex(words) ? 'command flags must come after the command name' : undefined;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
-  if (isSame && reason === undefined && why === message) return undefined;
-  return suggestionError(mokvCommand(line), reason ?? why);
+  if (isSame && (reason ?? order) === undefined) return undefined;
+  return suggestionError(mokvCommand(line), reason ?? order ?? message);
 }
 
 /** Only the REPL has a client pool. It cannot run the `repl -c` that wraps a transaction. */

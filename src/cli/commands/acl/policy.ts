@@ -1,5 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { diffLines } from '../../../shared/text/diff-lines.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
@@ -192,7 +193,7 @@ async function diffPolicy(run: Run, file: string): Promise<void> {
   const differing = nodes.filter(({ differs }) => differs).map(({ id }) => id);
   if (differing.length === 0) return;
   throw new MokvError('CONDITION_FAILED', `${file} differs from ${differing.join(', ')}`, {
-    hint: `run 'mokv acl policy set ${file}' to apply it`,
+    hint: advice`run '${sh`mokv acl policy set ${file}`}' to apply it`,
   });
 }
 

@@ -5,8 +5,8 @@ import { resolveConnection } from '../../../client/contexts/resolve-connection.t
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import {
@@ -150,7 +150,7 @@ async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<vo
   };
   const result = await orFailure(client.deleteRange({ prefix }, call));
   if (!(result instanceof MokvError)) return;
-  const deleteCommand = `mokv delete --prefix ${shellWord(prefix)}`;
+  const deleteCommand = sh`mokv delete --prefix=${prefix}`.toString(run.environment.program);
   await writeLines(run.stderr, [
     `failed to delete the benchmark keys: ${result.message}; run: ${deleteCommand}`,
   ]);

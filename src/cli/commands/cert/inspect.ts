@@ -7,6 +7,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { toFileError } from '../../../shared/files/file-error.ts';
 import { parseSerial } from '../../../shared/formats/serial-number.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { count, formatDate } from '../../../shared/text/quantity.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -82,13 +83,13 @@ async function inspectCertificates(
       await printWarning(
         run,
         `${file} holds token ${tokenId}, not a certificate`,
-        `run 'mokv token list ${user}'`,
+        `run '${sh`mokv token list ${user}`}'`,
       );
     const rows: Row[] = [
       ['kind', 'token'],
       ['user', user],
       ['id', tokenId],
-      ['valid', `see 'mokv token list ${user}'`],
+      ['valid', `see '${sh`mokv token list ${user}`}'`],
     ];
     blocks.push(formatBlock(file, rows, access));
   }

@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type LocalRun } from '../../framework/command-context.ts';
@@ -64,7 +65,7 @@ async function rejectAccessFile(run: LocalRun, path: string): Promise<void> {
   const file = await orFailure(readCredential(run, path));
   if (file instanceof MokvError || file.access === undefined) return;
   throw new MokvError('CONFIG', `${path} is an access file, which cannot be renewed`, {
-    hint: `an administrator can issue a new one: mokv user issue ${file.access.user} --out FILE`,
+    hint: `an administrator can issue a new one: ${sh`mokv user issue ${file.access.user} --out=FILE`}`,
   });
 }
 

@@ -5,6 +5,7 @@ import { readChain } from '../../../pki/inspect-certificate.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { normalizeSerial, parseSerial } from '../../../shared/formats/serial-number.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
@@ -69,7 +70,7 @@ async function readSerial(
   if (serial === undefined) {
     const user = isUserName(word) && !/\.(pem|crt|mokv)$/.test(word) ? word : 'NAME';
     throw new MokvError('USAGE', `${quoted(word)} is neither a file nor a serial number`, {
-      hint: `'mokv user show ${user}' lists serial numbers, and 'mokv cert revoke --user ${user}' revokes all of a user's certificates`,
+      hint: advice`'${sh`mokv user show ${user}`}' lists serial numbers, and '${sh`mokv cert revoke --user=${user}`}' revokes all of a user's certificates`,
     });
   }
   const path = paths?.get(serial);

@@ -13,6 +13,7 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import type { Risk } from '../../../shared/safety-checks.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
@@ -84,7 +85,7 @@ export async function rotateCluster(
       run,
       step === canceled
         ? `skipped ${id}, which drops the canceled CA when it returns`
-        : `skipped ${id}, which still has the old CA key; if it misses two steps, it needs 'mokv invite --replace ${id}'`,
+        : `skipped ${id}, which still has the old CA key; if it misses two steps, it needs '${sh`mokv invite --replace=${id}`}'`,
     );
   }
 }

@@ -7,6 +7,7 @@ import { nextRotationStep } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import {
   callEach,
   failuresOf,
@@ -118,7 +119,7 @@ export function requireReachable({ unreachable, hasQuorum }: Survey, force = fal
     unreachable.map(({ id, lacks }) => `${id} ${lacks}`).join('; '),
     {
       hint: hasQuorum
-        ? `bring ${names} back ('mokv doctor' shows how) and run the command again; or run 'mokv member remove ${first.id}', or skip it with --force`
+        ? `bring ${names} back ('mokv doctor' shows how) and run the command again; or run '${sh`mokv member remove ${first.id}`}', or skip it with --force`
         : `a CA rotation needs a direct connection to a majority of the voters, even with --force; check ${names}`,
     },
   );

@@ -15,6 +15,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { isMissingFile, toSecretFileError } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
@@ -66,10 +67,10 @@ export async function importContext(
     await printWarning(
       run,
       problem,
-      `ask an administrator to run 'mokv user issue ${user} --out FILE'`,
+      `ask an administrator to run '${sh`mokv user issue ${user} --out=FILE`}'`,
     );
   if (!current)
-    await printNote(run, `select it with -c ${name}, or run 'mokv context use ${name}'`);
+    await printNote(run, `select it with -c ${name}, or run '${sh`mokv context use ${name}`}'`);
   else if (
     environment.cert ??
     environment.token ??

@@ -2,13 +2,14 @@ import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { commonPrefix } from '../../../shared/text/common-prefix.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { type Move, moveKey } from '../../../trees/plan/move-key.ts';
 import { folderHint } from '../../advice/folder-hint.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
-import { keyToPaste } from '../../framework/output/key-to-paste.ts';
+import { keyToPaste, relativeKeyPath } from '../../framework/output/key-to-paste.ts';
 import { formatWriteResult, printNote, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { checkSafety, isLiteral } from '../../framework/safety.ts';
@@ -88,8 +89,11 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
     moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
       async (error: unknown) => {
         if (!hasCode(error, 'NOT_FOUND')) throw error;
-        const hintRequest = { keys: [from], command: `${command} -r`, rest: keyToPaste(run, to) };
-        throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
+        const suggest = (folder: string) =>
+          sh`mokv ${command} -r ${folder} ${relativeKeyPath(run, to)}`;
+        throw wrapError(error, {
+          hint: await folderHint(run, client, call, { keys: [from], suggest }),
+        });
       },
     ),
   );

@@ -2,9 +2,10 @@ import { inChangeset } from '../../../client/keys/changeset.ts';
 import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { hintOf, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import type { Risk } from '../../../shared/safety-checks.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { folderCandidates, folderHint, showsHints } from '../../advice/folder-hint.ts';
@@ -66,7 +67,7 @@ export async function deleteKeys(
       const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
       const absent = done.deleted === 0 ? done.absent : folderCandidates(run, done.absent);
       const candidates = isKnown && !options.ifExists && isChecked ? absent : [];
-      const hintRequest = { keys: candidates, command: 'delete -r' };
+      const hintRequest = { keys: candidates, suggest };
       return { ...done, isKnown, suggestion: await folderHint(run, client, call, hintRequest) };
     },
   );
@@ -84,8 +85,10 @@ export async function deleteKeys(
   if (!isKnown || risk) return;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
-  if (note !== '') await printNote(run, note, missing?.hint);
+  if (note !== '') await printNote(run, note, missing && hintOf(missing));
 }
+
+const suggest = (folder: string) => sh`mokv delete -r ${folder}`;
 
 /** Explains why nothing was deleted, if the names look like a folder or a pattern. */
 export function missedRisk(
@@ -97,7 +100,7 @@ export function missedRisk(
   return {
     check: isFolder ? 'folder-as-key' : 'literal-wildcard',
     message: `${missing.message}; nothing was deleted`,
-    hint: `if you mean it, add --if-exists; ${missing.hint}`,
+    hint: advice`if you mean it, add --if-exists; ${hintOf(missing)}`,
   };
 }
 
@@ -124,7 +127,7 @@ async function rejectPatterns(
     if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
     const message = `key ${quoted(key)} not found (wildcards are not expanded); nothing was deleted`;
     throw new MokvError('USAGE', message, {
-      hint: `${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
+      hint: advice`${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
     });
   }
 }
@@ -143,7 +146,7 @@ async function deleteEach(
     for (const key of keys) {
       const result = await deleteKey(client, key, call, options);
       if (options.mustExist && !result.deleted) {
-        const hint = await folderHint(run, client, call, { keys: [key], command: 'delete -r' });
+        const hint = await folderHint(run, client, call, { keys: [key], suggest });
         throw keysNotFound(run, 'delete', [key], hint);
       }
       revision = result.revision;

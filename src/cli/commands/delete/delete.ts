@@ -1,6 +1,6 @@
 import { describeKeyRange, underPrefix } from '../../../client/keys/key-range.ts';
 import type { DeleteRangeResult, KeyRange } from '../../../client/kv-api.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { hintOf, MokvError } from '../../../shared/errors.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern, literalPrefix } from '../../../shared/keys/key-pattern.ts';
 import { formatKeySamples, samplesMax } from '../../../shared/keys/key-samples.ts';
@@ -152,7 +152,7 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
   if (!none || risk || ifExists || !(none.hint || run.options.recursive)) return;
   const { prefix = '' } = selection.range;
   const hint =
-    none.hint ?? (await withClient(run, (client, call) => slashHint(run, client, call, prefix)));
+    hintOf(none) ?? (await withClient(run, (client, call) => slashHint(run, client, call, prefix)));
   await printNote(run, none.message, hint);
 }
 

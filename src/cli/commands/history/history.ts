@@ -4,6 +4,7 @@ import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
+import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { folderHint } from '../../advice/folder-hint.ts';
 import { noteIfRestricted } from '../../advice/restricted-reads.ts';
@@ -19,7 +20,7 @@ import {
   watchedRange,
 } from '../../framework/arguments/key-selection.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
-import { type FolderContext, keyToPaste } from '../../framework/output/key-to-paste.ts';
+import { type FolderContext, relativeKeyPath } from '../../framework/output/key-to-paste.ts';
 import { printNote, printWarning } from '../../framework/output/output.ts';
 import { ChangePrinter } from '../shared/keys/change-printer.ts';
 import { connectionListeners } from '../shared/keys/connection-listeners.ts';
@@ -86,7 +87,8 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
       }
     }
     const keys = selection || printer.count > 0 ? [] : [key ?? ''];
-    return folderHint(run, client, call, { keys, command: 'history --prefix' });
+    const suggest = (folder: string) => sh`mokv history --prefix=${folder}`;
+    return folderHint(run, client, call, { keys, suggest });
   }).finally(() => printer.flush());
   if (printer.count === 0) {
     const subject = selection ? `keys ${describeSelection(selection)}` : quoted(key ?? '');
@@ -107,7 +109,7 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
 
 interface TruncationWarning {
   readonly note: string;
-  readonly hint: string | undefined;
+  readonly hint: Hint | undefined;
 }
 
 /** Returns warnings about truncated history for a key or prefix, with hints on how to retain more. */
@@ -144,8 +146,8 @@ async function findTruncations(
 function retentionHint(
   place: FolderContext,
   { prefix, versions }: Pick<RetentionRule, 'prefix' | 'versions'>,
-): string | undefined {
+): Hint | undefined {
   const more = Math.min(Math.max(2 * versions, 50), limits.versionsMax);
   if (more === versions) return undefined;
-  return `to retain more history: mokv retention set ${keyToPaste(place, prefix, 'PREFIX')} --versions ${more}`;
+  return advice`to retain more history: ${sh`mokv retention set ${relativeKeyPath(place, prefix)} --versions=${more}`}`;
 }

@@ -7,6 +7,7 @@ import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../framework/arguments/flags.ts';
@@ -17,7 +18,7 @@ import {
 import { hasFlag } from '../../framework/arguments/split-words.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
 import { exitCodeOf, ReportedExit } from '../../framework/exit-codes.ts';
-import { keyToPaste } from '../../framework/output/key-to-paste.ts';
+import { relativeKeyPath } from '../../framework/output/key-to-paste.ts';
 import { noteWriter, printNote } from '../../framework/output/output.ts';
 import { connectionListeners } from '../shared/keys/connection-listeners.ts';
 import { firstInQueue, graceFlag, queueTtlFlag, runWhileHeld } from '../shared/locks.ts';
@@ -185,7 +186,7 @@ async function failAsHeld(run: Run<typeof flags>, name: string, holder: Item): P
   const message = `lock ${quoted(name)} is already held`;
   if (holder.leaseId === 0)
     throw new MokvError('CONDITION_FAILED', message, { hint: strayKeyHint(holder) });
-  const hint = `to see who holds it: mokv lock --list ${keyToPaste(run, `${name}/`, 'PREFIX')}`;
+  const hint = advice`to see who holds it: ${sh`mokv lock --list ${relativeKeyPath(run, `${name}/`)}`}`;
   if (!quiet && conflictExitCode === undefined)
     throw new MokvError('CONDITION_FAILED', message, { hint });
   await printNote(run, message, hint);

@@ -4,6 +4,7 @@ import type { ClusterClient } from '../../../client/administration/cluster-clien
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
@@ -158,7 +159,7 @@ async function advertisedAddress(run: Run, id: string): Promise<string> {
   const advertised = members.find((member) => member.id === id)?.addr;
   if (advertised != null) return advertised;
   throw new MokvError('NOT_FOUND', `node ${quoted(id)} not found in the gossip pool`, {
-    hint: `specify its address: mokv member replace OLD ${id} HOST:PORT`,
+    hint: advice`specify its address: ${sh`mokv member replace OLD ${id} HOST:PORT`}`,
   });
 }
 

@@ -8,6 +8,7 @@ import { describeState, ownState } from '../../../client/health/states.ts';
 import { okToStop } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
@@ -176,7 +177,7 @@ async function warnIfNoVoterIsLeft(run: Run, view: ClusterView): Promise<void> {
   await printWarning(
     run,
     `${cause}: ${leading}load balancers see no ready voter`,
-    `run 'mokv node undrain ${drained.id}'${states && `, or bring back ${idsOf(others).join(' or ')}`}`,
+    `run '${sh`mokv node undrain ${drained.id}`}'${states && `, or bring back ${idsOf(others).join(' or ')}`}`,
   );
 }
 

@@ -1,4 +1,5 @@
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
 import { textOf } from '../../../terminal/styled-text.ts';
@@ -15,7 +16,7 @@ import type { LocalRun } from '../../framework/command-context.ts';
 import {
   commandAtRoot,
   type FolderContext,
-  keyToPaste,
+  relativeKeyPath,
 } from '../../framework/output/key-to-paste.ts';
 import {
   formatStderrMessage,
@@ -49,7 +50,7 @@ export async function printExplanation(
   // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
   const warnings = [...reversal.warnings, ...omissions];
   for (const { message, hint } of [...warnings, ...remainder])
-    await write(run.stderr, formatStderrMessage(message, hint));
+    await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
   for (const { message } of wholePrefix === undefined ? [...warnings, ...remainder] : warnings)
     run.onReport?.({ type: 'warning', message });
   if (wholePrefix !== undefined) run.onReport?.({ type: 'remainder', prefix: wholePrefix });
@@ -73,13 +74,13 @@ export function suggestCommand(
   { key, range }: Scope,
   { to, undo, whole }: RevertTarget = {},
 ): string {
-  const keys = key
-    ? keyToPaste(place, key, 'KEY')
-    : range.prefix && `--prefix ${keyToPaste(place, range.prefix, 'PREFIX')}`;
-  const selection = keys || (command === 'history' && "--match '*'");
-  const target = to === undefined ? undo && `--undo ${undo}` : `--to ${to}`;
-  const line = ['mokv', command, selection, target, whole && '--whole'].filter(Boolean).join(' ');
-  return keys ? line : commandAtRoot(place, line);
+  const name = key || range.prefix;
+  const path = name ? relativeKeyPath(place, name) : undefined;
+  const [operand, prefix] = key ? [path] : [undefined, path];
+  const match = !name && command === 'history' ? '*' : undefined;
+  const [flag, revision] = to === undefined ? ['undo', undo] : ['to', to];
+  const line = sh`mokv ${command} ${operand} --prefix=${prefix} --match=${match} --${flag}=${revision} --${whole ? 'whole' : undefined}`;
+  return name ? `${line}` : commandAtRoot(place, `${line}`);
 }
 
 function formatDestination(

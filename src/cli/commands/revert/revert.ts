@@ -2,6 +2,7 @@ import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { prepareRevert } from '../../../trees/revert/prepare-revert.ts';
 import { isInScope, type Scope } from '../../../trees/revert/reversal.ts';
@@ -81,8 +82,9 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
     prepareRevert({ ...context, suggest }, scope, request).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;
       const { client, call } = context;
-      const rest = backup ? '--from-backup FILE' : options.to === undefined ? '' : '--to WHEN';
-      const hintRequest = { keys: [scope.key], command: 'revert --prefix', rest };
+      const rest = backup ? ' --from-backup FILE' : options.to === undefined ? '' : ' --to WHEN';
+      const forFolder = (folder: string) => advice`${sh`mokv revert --prefix=${folder}`}${rest}`;
+      const hintRequest = { keys: [scope.key], suggest: forFolder };
       throw wrapError(error, { hint: await folderHint(run, client, call, hintRequest) });
     }),
   );

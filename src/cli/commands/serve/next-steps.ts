@@ -12,6 +12,7 @@ import { localEndpoint } from '../../../node/security/managed/managed-directory.
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { formatHostPort, isLoopback } from '../../../shared/net/host-port.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
 import { configVariables, type Environment } from '../../framework/environment.ts';
@@ -75,7 +76,7 @@ function settingsOf(loaded: LoadedConfig): Setting[] {
  */
 function statusCommand(loaded: LoadedConfig): string {
   const flags = settingsOf(loaded).map(([name, value]) =>
-    name === 'insecure' ? '--insecure' : `--${name} ${shellWord(value)}`,
+    name === 'insecure' ? '--insecure' : sh`--${name}=${value}`,
   );
   return `mokv status ${flags.join(' ')}`;
 }

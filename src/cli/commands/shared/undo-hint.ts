@@ -1,7 +1,8 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
+import { type Hint, sh } from '../../../shared/text/hint.ts';
 import { kebabCase } from '../../../shared/text/kebab-case.ts';
-import { quoteOrPlaceholder, shellWord } from '../../../shared/text/shell-word.ts';
+import { isPasteable, quoteOrPlaceholder, shellWord } from '../../../shared/text/shell-word.ts';
 import { connectionSettings, withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { writeLines } from '../../framework/output/output.ts';
@@ -20,8 +21,8 @@ export async function printUndoHint(run: Run, write: Overwrite): Promise<void> {
 /** Selects a folder, because a revert without a selection requires read access to the whole store. */
 function undoPrefix(run: Run, { revision, prefix }: Overwrite & { prefix: string }): string {
   let folder = /^.*[/:]/s.exec(prefix)?.[0] ?? prefix;
-  while (folder && !quoteOrPlaceholder(folder, '')) folder = folder.replace(/[^/:]*.$/s, '');
-  const revert = `revert${folder && ` --prefix ${shellWord(folder)}`} --undo ${revision} --whole`;
+  while (!isPasteable(folder)) folder = folder.replace(/[^/:]*.$/s, '');
+  const revert = sh`revert --prefix=${folder || undefined} --undo=${revision} --whole`;
   return `except for keys with a TTL or lease, run: ${commandLine(run, revert)}`;
 }
 
@@ -47,12 +48,12 @@ async function undoKey(run: Run, { revision, key }: Overwrite & { key: string })
 }
 
 /** Spells out the connection, because the reader's shell may lack the variables that a script has set. */
-function commandLine({ environment, options }: Run, words: string): string {
+function commandLine({ environment, options }: Run, words: Hint): string {
   const settings = environmentFor(environment, options);
   const flags = connectionSettings.flatMap((name) => {
     const value = settings[name];
     if (name === 'insecure') return value === 'true' ? '--insecure' : [];
-    return value ? `--${kebabCase(name)} ${shellWord(value)}` : [];
+    return value ? sh`--${kebabCase(name)}=${value}` : [];
   });
   return [shellWord(environment.program ?? 'mokv'), words, ...flags].join(' ');
 }

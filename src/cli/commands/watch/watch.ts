@@ -4,6 +4,8 @@ import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
+import { hintOf } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
@@ -73,7 +75,7 @@ If the command fails, watch exits with the same code.`,
     isFollowing: !exec,
     excessHint: ({ literals }) =>
       literals &&
-      `to run a command for each change, use --exec ${shellWord(literals.map(shellWord).join(' '))}`,
+      `to run a command for each change, use ${sh`--exec=${literals.map(shellWord).join(' ')}`}`,
   }),
   action: watchKeys,
 });
@@ -125,7 +127,7 @@ function checkPrefix(run: Run<typeof flags>, argument = ''): void {
   if (argument.includes('*') && isInteractiveRun(run)) throw error;
   if (patternHint(run, 'watch', argument) === undefined) return;
   const message = `${quoted(argument)} is a literal prefix, not a pattern`;
-  warnOrRefuse(run, { check: 'literal-wildcard', message, hint: error.hint ?? '' });
+  warnOrRefuse(run, { check: 'literal-wildcard', message, hint: hintOf(error) ?? '' });
 }
 
 interface WatchState {

@@ -5,7 +5,7 @@ import { defaultCertDir, systemCertDir } from '../../../client/contexts/local-no
 import { devSource, type ResolvedConnection } from '../../../client/contexts/resolve-connection.ts';
 import { hintOf, type MokvError } from '../../../shared/errors.ts';
 import { errorChain } from '../../../shared/failures.ts';
-import { isMissingFile } from '../../../shared/files/file-error.ts';
+import { isMissingFile, missingPathOf } from '../../../shared/files/file-error.ts';
 import { formatHostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
 import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
@@ -21,7 +21,7 @@ export function noClusterHint(
   environment: Environment,
 ): Hint | undefined {
   // Keep a more specific hint set by the command.
-  if (error.hint !== unreachableHint && !isMissingFile(error)) return undefined;
+  if (hintOf(error) !== unreachableHint && !isMissingFile(error)) return undefined;
   const { endpoints, security } = connection;
   const missing = missingFileSource(error, connection);
   if (endpoints.source === devSource || (missing === undefined && !isRefused(error, connection))) {
@@ -34,13 +34,13 @@ export function noClusterHint(
   // Don't suggest environment variables when a flag would override them.
   const sources = [source, endpoints.source, connection.context.source];
   if (security.type === 'insecure' || sources.some((one) => one.startsWith('flag '))) {
-    return advice`${fix ?? hintOf(error) ?? ''}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
+    return advice`${fix ?? hintOf(error)}; 'mokv dev' is running at ${dev.endpoints}, with TLS`;
   }
   const variables = (['endpoints', 'cacert', 'cert', 'key'] as const).map(
     (name) => `${variableNames[name]}=${shellWord(dev[name])}`,
   );
   // Suggest the dev cluster, but never fall back to it automatically: it is temporary, so writes to it would be lost.
-  return advice`${fix ?? hintOf(error) ?? ''}; to use the running 'mokv dev' instead, run in your shell: export ${variables.join(' ')}`;
+  return advice`${fix ?? hintOf(error)}; to use the running 'mokv dev' instead, run in your shell: export ${variables.join(' ')}`;
 }
 
 /** Whether one of the configured endpoints (as opposed to another member) refused the connection. */
@@ -53,8 +53,7 @@ function isRefused(error: MokvError, { endpoints }: ResolvedConnection): boolean
 function missingFileSource(error: MokvError, { security }: ResolvedConnection): string | undefined {
   if (security.type === 'insecure' || !isMissingFile(error)) return undefined;
   const own = security.type === 'token' ? [] : [security.cert, security.key];
-  const path = error.cause instanceof Error && 'path' in error.cause && error.cause.path;
-  return [security.cacert, ...own].find(({ value }) => value === path)?.source;
+  return [security.cacert, ...own].find(({ value }) => value === missingPathOf(error))?.source;
 }
 
 function connectionHint(

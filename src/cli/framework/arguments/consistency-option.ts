@@ -1,7 +1,8 @@
 import type { Consistency, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { hintOf, MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { advice } from '../../../shared/text/hint.ts';
 import type { Run } from '../command-context.ts';
 import { withClient } from './connection-options.ts';
 import { flag, type OptionsOf, parseDuration } from './flags.ts';
@@ -39,6 +40,6 @@ export function withReadClient<Result>(
   ).catch((error: unknown) => {
     if (consistency === 'stale' || !hasCode(error, 'NO_LEADER')) throw error;
     const stale = 'to read data that may be out of date, add --consistency stale';
-    throw wrapError(error, { hint: error.hint ? `${stale}; ${error.hint}` : stale });
+    throw wrapError(error, { hint: error.hint ? advice`${stale}; ${hintOf(error)}` : stale });
   });
 }

@@ -11,8 +11,8 @@ import {
   literalPrefix,
 } from '../../../shared/keys/key-pattern.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
+import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../output/key-to-paste.ts';
 import { argument, flag, type OptionsOf } from './flags.ts';
@@ -109,14 +109,10 @@ export function describeSelection({ range, matching: { match } }: Selection): st
 }
 
 /** Suggests --match if a missing key or prefix looks like a pattern. */
-export function patternHint(
-  place: FolderContext,
-  command: string,
-  text: string,
-): string | undefined {
+export function patternHint(place: FolderContext, command: string, text: string): Hint | undefined {
   const path = relativeKeyPath(place, text);
   if (!hasPatternCharacters(path)) return undefined;
-  return `to match a pattern: mokv ${command} --match ${shellWord(path)}`;
+  return advice`to match a pattern: ${sh`mokv ${command} --match=${path}`}`;
 }
 
 /** Creates the NOT_FOUND error for explicitly named keys. `folderSuggestion` is the result of `folderHint`. */
@@ -124,7 +120,7 @@ export function keysNotFound(
   place: FolderContext,
   command: string,
   keys: readonly string[],
-  folderSuggestion?: string,
+  folderSuggestion?: Hint,
 ): MokvError {
   const names = `${keys.length === 1 ? 'key' : 'keys'} ${formatKeySamples(keys)}`;
   const hint =
@@ -150,7 +146,7 @@ function substringHint(place: FolderContext, match: string): string | undefined 
   if (hasPatternCharacters(match)) return undefined;
   const folder = place.folder?.prefix ?? '';
   const pattern = match.startsWith(folder) ? `*${match.slice(folder.length)}*` : `~/*${match}*`;
-  return `patterns match the entire key; to match a substring, use --match ${shellWord(pattern)}`;
+  return `patterns match the entire key; to match a substring, use ${sh`--match=${pattern}`}`;
 }
 
 /** Whether the command is run interactively, rather than by a script that relies on the exit code. */
@@ -196,6 +192,6 @@ export function patternAsPrefixError(
   text: string,
 ): MokvError {
   return new MokvError('USAGE', `no keys start with the literal prefix ${quoted(text)}`, {
-    hint: `${patternHint(place, command, text)}; for a literal prefix: --prefix ${shellWord(relativeKeyPath(place, text))}`,
+    hint: advice`${patternHint(place, command, text)}; for a literal prefix: ${sh`--prefix=${relativeKeyPath(place, text)}`}`,
   });
 }

@@ -17,7 +17,10 @@ function findSuggestedCommands(file: string): string[] {
   const quoted = file.endsWith('.md')
     ? /`mokv ([^`]+)`/g
     : /hint(?:.*[:=+]\n)*.*(?<!\n *)'mokv ([a-z][^'\n]*)'/gi;
-  return Array.from(text.matchAll(quoted), ([, words = '']) => words.split(/ [|>&-]+ /)[0] ?? '');
+  // Stops at a flag whose name is not written out.
+  const built = /sh`mokv ([a-z][^`]*?)(?: --\$|`)/g;
+  const found = [...text.matchAll(quoted), ...text.matchAll(built)];
+  return found.map(([, words = '']) => words.split(/ [|>&-]+ /)[0] ?? '');
 }
 
 /** Returns undefined if the command and its flags exist. */

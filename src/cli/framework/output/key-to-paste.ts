@@ -10,9 +10,9 @@ export function relativeKeyPath({ folder }: FolderContext, key: string): string 
   return folder === undefined ? key : pathTo(folder.prefix, key);
 }
 
-/** Like `relativeKeyPath`, but shell-quoted for use in a suggested command. */
-export function keyToPaste(place: FolderContext, key: string, placeholder = 'NAME'): string {
-  return quoteOrPlaceholder(relativeKeyPath(place, key), placeholder);
+/** Like `relativeKeyPath`, but shell-quoted for a hint that suggests only this word. */
+export function keyToPaste(place: FolderContext, key: string): string {
+  return quoteOrPlaceholder(relativeKeyPath(place, key), 'NAME');
 }
 
 /**

@@ -4,8 +4,8 @@ import {
   isShortLived,
   type UserCredential,
 } from '../../../shared/cluster/credential-expiry.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { shellWord } from '../../../shared/text/shell-word.ts';
 import { formatTimeLeft } from '../active-certificates.ts';
 import { type Agreement, computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
@@ -58,7 +58,7 @@ function* differenceFindings(facts: HealthContext): Findings {
       noun: 'access rules',
       digests: digestsOf(facts),
       chooseFix: (id) =>
-        `compare them with 'mokv acl policy get --node ${id} | mokv acl policy diff -', then apply the correct rules with 'mokv acl policy set FILE'`,
+        `compare them with '${sh`mokv acl policy get --node=${id}`} | mokv acl policy diff -', then apply the correct rules with 'mokv acl policy set FILE'`,
     });
   }
   const { groups, majority } = agreementOnRules(facts);
@@ -71,7 +71,7 @@ function* differenceFindings(facts: HealthContext): Findings {
       ? `access rules on ${subjects.join(', ')} differ from those on ${majority.ids.join(', ')}`
       : `access rules differ between ${subjects.join(', ')}`,
     evidence: `digests of the active rules: ${formatGroups(groups, 12)}`,
-    fix: `mokv acl policy sync --from ${majority?.ids[0] ?? 'NODE (the node with the correct rules)'}`,
+    fix: `${sh`mokv acl policy sync --from=${majority?.ids[0] ?? 'NODE'}`}${majority ? '' : ' (the node with the correct rules)'}`,
   };
 }
 
@@ -82,7 +82,7 @@ function* policyFindings(facts: HealthContext): Findings {
   const isSource = (id: string): boolean =>
     copies === undefined || (copies.current.includes(id) && copies.edited.length === 0);
   const source = rules.find(({ id, refusal }) => !refusal && isSource(id));
-  const orSync = source ? `, or: mokv acl policy sync --from ${source.id}` : '';
+  const orSync = source ? `, or: ${sh`mokv acl policy sync --from=${source.id}`}` : '';
   for (const [reason, affected] of Map.groupBy(rules, ({ refusal }) => refusal)) {
     if (!reason) continue;
     yield {
@@ -147,6 +147,6 @@ export function* expiryFindings(
 
 function replacementFix({ user, kind, id, note }: UserCredential): string {
   return kind === 'token'
-    ? `mokv token create ${user}${note && ` -m ${shellWord(note)}`} (add --out FILE for an access file); if it is no longer needed: mokv token revoke ${id}`
-    : `mokv user issue ${user} --out FILE, and have ${user} run: mokv context import FILE --force; if it is no longer needed: mokv cert revoke ${id}`;
+    ? `${sh`mokv token create ${user} -m=${note || undefined}`} (add --out FILE for an access file); if it is no longer needed: mokv token revoke ${id}`
+    : `${sh`mokv user issue ${user} --out=FILE`}, and have ${user} run: mokv context import FILE --force; if it is no longer needed: mokv cert revoke ${id}`;
 }

@@ -6,6 +6,7 @@ import {
   isValidityError,
   isVerificationError,
 } from '../../../shared/net/certificate-validity.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { formatDate } from '../../../shared/text/quantity.ts';
 import {
   activeCertificates,
@@ -80,7 +81,7 @@ function explainHandshake(
 
 function replacementFix(id: string, isManaged: boolean): string {
   return isManaged
-    ? `stop ${id} and add it again with: mokv invite --replace ${id}`
+    ? `stop ${id} and add it again with: ${sh`mokv invite --replace=${id}`}`
     : `install certificates from this cluster's CA on ${id}`;
 }
 
@@ -171,7 +172,7 @@ function* hostFindings(facts: HealthContext): Findings {
       subjects: [id],
       what: `the server certificate of ${id} is only valid for localhost`,
       evidence: `curl and etcdctl reject it at ${host}`,
-      fix: `on ${id}: mokv cert server --host ${host} --force; if the CA key is on another host, run it there with --name ${id}, and install the result as server.pem and server-key.pem`,
+      fix: `on ${id}: ${sh`mokv cert server --host=${host} --force`}; if the CA key is on another host, run it there with ${sh`--name=${id}`}, and install the result as server.pem and server-key.pem`,
     };
   }
 }

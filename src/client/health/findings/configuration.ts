@@ -1,4 +1,5 @@
 import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { buildText } from '../../../shared/version.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import { memberStatuses } from '../cluster-view.ts';
@@ -24,7 +25,7 @@ function evenVotersFix({ members, status }: HealthContext): string {
   // Demoting a live voter instead of the dead one would leave no failure tolerance.
   const dead = members.find((one) => isVoter(one) && one.state === 'unreachable');
   if (dead && status.role === 'leader')
-    return `if ${dead.id} has been replaced: mokv member remove ${dead.id}`;
+    return `if ${dead.id} has been replaced: ${sh`mokv member remove ${dead.id}`}`;
   return `${status.managed ? 'mokv invite' : 'mokv member add NAME ADDR'}, or mokv member demote NAME`;
 }
 

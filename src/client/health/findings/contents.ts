@@ -1,3 +1,4 @@
+import { sh } from '../../../shared/text/hint.ts';
 import { computeAgreement, formatGroups } from '../agreement.ts';
 import type { Findings, HealthContext } from '../finding.ts';
 
@@ -24,7 +25,7 @@ export function* contentsFindings(facts: HealthContext): Findings {
 
 function backupFix({ members }: HealthContext, id: string): string {
   const addr = members.find((member) => member.id === id)?.addr ?? 'HOST:PORT';
-  return `mokv -e ${addr} snapshot save ${id}.snap`;
+  return String(sh`mokv -e=${addr} snapshot save ${id}.snap`);
 }
 
 /**
@@ -39,6 +40,6 @@ export function wipeFix({ pool }: HealthContext, id: string): string {
   const others =
     pool?.members.filter(({ name, status }) => name !== id && status === 'alive') ?? [];
   const seed = others.find(({ name }) => name === pool?.nodeId)?.addr ?? others[0]?.addr;
-  const flags = `--bootstrap=false --start-join-addrs ${seed ?? 'HOST:PORT'}`;
+  const flags = `--bootstrap=false ${sh`--start-join-addrs=${seed ?? 'HOST:PORT'}`}`;
   return `start ${id} with an empty data-dir and ${flags}`;
 }

@@ -1,6 +1,6 @@
 import { keysDigest } from '../../../shared/cluster/gossip-keys.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
-import { quoteOrPlaceholder } from '../../../shared/text/shell-word.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { joinAlarmOf, memberStatuses } from '../cluster-view.ts';
 import type { Finding, Findings, HealthContext } from '../finding.ts';
 import { keyMismatch } from '../gossip-keys.ts';
@@ -87,7 +87,7 @@ function otherCluster({ status, pool }: HealthContext, member: MemberRecord): De
     // Let the operator choose which cluster to keep. The cluster being checked may itself have been bootstrapped by
     // accident, by a node that lost its disk.
     fix:
-      `keep the cluster that has your keys (check with 'mokv -e ${announced_addr ?? id} count --consistency stale'): ` +
+      `keep the cluster that has your keys (check with '${sh`mokv -e=${announced_addr ?? id} count --consistency=stale`}'): ` +
       `move ${id} to this cluster with --set-aside ${other}, ` +
       `or move this cluster's nodes to the other with --set-aside ${status.clusterId}`,
   };
@@ -119,7 +119,7 @@ function poolMismatch(
       code: 'not-in-gossip',
       what: `${id} is in the cluster but not in the gossip pool`,
       evidence: `its Raft address is ${addr}; ${pool?.nodeId} sees no gossip member with that name`,
-      fix: `mokv -e ${addr} gossip join ${own}`,
+      fix: String(sh`mokv -e=${addr ?? 'HOST:PORT'} gossip join ${own ?? 'HOST:PORT'}`),
     };
   }
   if (gossip === 'left') {
@@ -127,7 +127,7 @@ function poolMismatch(
       code: 'left-gossip',
       what: `${id} has left the gossip pool but is still in the cluster`,
       evidence: 'removing the member would break quorum, or the removal has not succeeded yet',
-      fix: `mokv member remove ${id}`,
+      fix: String(sh`mokv member remove ${id}`),
     };
   }
   // Only the leader's status shows which members are reachable over Raft.
@@ -200,18 +200,17 @@ function stuckJoiner(
     evidence: cause?.message ?? failures?.get(id)?.message ?? `${gossip} at ${gossip_addr}`,
     fix:
       cause?.remedy ??
-      `see the log on ${id} for the cause; the members must reach its advertised addresses, ${addr} (TCP) and ${gossip_addr} (TCP and UDP); if it is gone: mokv gossip force-leave ${quoteOrPlaceholder(id, 'NAME')}`,
+      `see the log on ${id} for the cause; the members must reach its advertised addresses, ${addr} (TCP) and ${gossip_addr} (TCP and UDP); if it is gone: ${sh`mokv gossip force-leave ${id}`}`,
   };
 }
 
 function idleNonMember({ id, addr, gossip }: MemberRecord, evidence: string): Details {
-  const name = quoteOrPlaceholder(id, 'NAME');
   if (gossip === 'alive' && addr !== null) {
     return {
       code: 'not-a-member',
       what: `${id} is in the gossip pool but not in the cluster`,
       evidence,
-      fix: `mokv member add ${name} ${quoteOrPlaceholder(addr, 'HOST:PORT')}; if it was removed on purpose, stop it`,
+      fix: `${sh`mokv member add ${id} ${addr}`}; if it was removed on purpose, stop it`,
     };
   }
   return {
@@ -222,6 +221,6 @@ function idleNonMember({ id, addr, gossip }: MemberRecord, evidence: string): De
     fix:
       gossip === 'alive'
         ? 'stop the process if it does not belong in this pool'
-        : `mokv gossip force-leave ${name}`,
+        : String(sh`mokv gossip force-leave ${id}`),
   };
 }

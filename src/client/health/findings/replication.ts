@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { faultTolerantVotersMin } from '../../../shared/cluster/majority.ts';
 import { meetsLevel } from '../../../shared/cluster/member-state.ts';
 import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isUnresolved } from '../../connection/connection-failure.ts';
 import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
@@ -33,7 +34,7 @@ export function* memberFindings(facts: HealthContext): Findings {
       what: describeState(id, 'drained'),
       evidence:
         'a drained node reports itself as not ready, and leads only if no undrained voter is healthy',
-      fix: `mokv node undrain ${id}`,
+      fix: String(sh`mokv node undrain ${id}`),
     };
   }
 }
@@ -77,13 +78,13 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
   const entries = entriesText(Math.max(lag ?? 0, commitIndex - (applied_index ?? commitIndex)));
   const time = lagMs == null ? '' : ` and ${formatShortDuration(lagMs)}`;
   const evidence = `${entries}${time} behind commit index ${commitIndex}`;
-  const wait = `mokv -e ${addr} wait --ready`;
-  const remove = `${role === 'leader' ? '' : 'once there is a leader, '}mokv member remove ${id}`;
+  const wait = String(sh`mokv -e=${addr ?? 'HOST:PORT'} wait --ready`);
+  const when = role === 'leader' ? '' : 'once there is a leader, ';
   switch (state) {
     case 'unreachable':
       return {
         evidence: describeUnresponsive(facts, member),
-        fix: `${staleRecordFix(member)}${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, remove)}`,
+        fix: `${staleRecordFix(member)}${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, `${when}${sh`mokv member remove ${id}`}`)}`,
       };
     case 'partitioned':
       return {
@@ -103,13 +104,13 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
         brief: 'started empty',
         evidence:
           'the node started with an empty disk; the leader re-adds it automatically if it joins through gossip',
-        fix: `${remove} -y && mokv member add ${id} ${member.announced_addr ?? addr}`,
+        fix: `${when}${sh`mokv member remove ${id} -y`} && ${sh`mokv member add ${id} ${member.announced_addr ?? addr ?? 'HOST:PORT'}`}`,
       };
     case 'behind':
       return {
         what: `${formatMemberTitle(member)} is lagging`,
         evidence,
-        fix: `mokv raft info ${id}`,
+        fix: String(sh`mokv raft info ${id}`),
       };
     case 'replaying':
     case 'loading-snapshot':

@@ -3,6 +3,7 @@ import { invitationIdOf } from '../../../api/invitation-token.ts';
 import { checkNodeName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import type { Invitation, TrustChange } from '../../kv/trust.ts';
 import type { AccessState } from '../../server/administration/subject-changes.ts';
 import { invalid } from '../../server/errors.ts';
@@ -75,7 +76,7 @@ export function decideRedemption(
   if (name !== required)
     throw conflict(
       `the invitation is for ${required}, not ${name}`,
-      `pass --node-name ${required}`,
+      `pass ${sh`--node-name=${required}`}`,
     );
   const used = {
     ...invitation,
@@ -101,7 +102,7 @@ export function decideRedemption(
 /** Without this check, a cloned machine would be mistaken for a member that lost its disk. */
 function checkNameIsFree(used: Invitation, claims: readonly Invitation[], roster: Roster): void {
   const { usedBy: name, replaces } = used;
-  const hint = `pass another --node-name, or reuse the name with an invitation from 'mokv invite --replace ${name}'`;
+  const hint = `pass another --node-name, or reuse the name with an invitation from '${sh`mokv invite --replace=${name}`}'`;
   if (replaces === '' && roster.serverOf(name) !== undefined)
     throw conflict(`the cluster already has a member named ${name}`, hint);
   if (replaces === '' && roster.isExpelled(name))

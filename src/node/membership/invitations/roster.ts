@@ -7,6 +7,7 @@ import {
   isWildcardAddress,
   parseEndpoint,
 } from '../../../shared/net/host-port.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import { gossipTags } from '../../gossip/tags.ts';
@@ -87,7 +88,7 @@ export class Roster {
     for (const [other, address] of this.#rpcAddresses()) {
       if (other === name || address !== rpcAddress) continue;
       throw new MokvError('CONDITION_FAILED', `${address} is the address of member ${other}`, {
-        hint: `pass another --advertise-addr or --rpc-port; if ${other} is gone for good, run 'mokv member remove ${other}' and retry`,
+        hint: `pass another --advertise-addr or --rpc-port; if ${other} is gone for good, run '${sh`mokv member remove ${other}`}' and retry`,
       });
     }
   }
@@ -131,7 +132,7 @@ export class Roster {
       'CONDITION_FAILED',
       `other machines cannot reach ${id} at the loopback address ${this.#ownAddress}`,
       {
-        hint: `restart it with 'mokv serve --bind-addr ${suggestBindAddress(port)}'; to try a second node on this machine, run 'mokv invite --address ${this.#ownAddress}'`,
+        hint: `restart it with '${sh`mokv serve --bind-addr=${suggestBindAddress(port)}`}'; to try a second node on this machine, run '${sh`mokv invite --address=${this.#ownAddress}`}'`,
       },
     );
   }

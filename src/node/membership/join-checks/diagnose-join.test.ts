@@ -40,11 +40,16 @@ it.each<[string, Partial<JoinFacts>]>([
   ],
   [
     'check the DNS record',
-    { probePeer: () => Promise.reject(new Error('the lookup of n1 timed out')) },
+    {
+      probePeer: () =>
+        Promise.reject(
+          new MokvError('UNAVAILABLE', 'slow', { metadata: { reason: 'unresolved' } }),
+        ),
+    },
   ],
   [
     'check the DNS record',
-    { probePeer: () => Promise.reject(new Error('getaddrinfo ENOTFOUND n1')) },
+    { probePeer: () => Promise.reject(Object.assign(new Error('no name'), { code: 'ENOTFOUND' })) },
   ],
   [
     'allow TCP from this node to 192.0.2.1:8400',

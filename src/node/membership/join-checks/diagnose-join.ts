@@ -1,6 +1,8 @@
 import { isIP } from 'node:net';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { errnoCodeOf } from '../../../shared/files/file-error.ts';
 import { formatHostPort, isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { suggestBindAddress } from '../../config/advertised-addresses.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import { isLocalAddress, type SeedReport, type SeenMember } from '../../gossip/probe-seed.ts';
@@ -69,9 +71,11 @@ export async function diagnosePeer(
 function peerHint(error: unknown, { id, address }: Peer): string {
   if (error instanceof MokvError && error.code === 'UNAUTHENTICATED')
     return "every node needs valid certificates from the same CA: issue them with 'mokv cert node NAME' on the machine with the cluster's CA key, or join with an invitation from 'mokv invite'";
-  if (/^(getaddrinfo|the lookup of) /.test(messageOf(error)))
+  const reason = error instanceof MokvError ? error.metadata.reason : undefined;
+  const code = errnoCodeOf(error) ?? '';
+  if (reason === 'unresolved' || /^(ENOTFOUND|EAI_)/.test(code))
     return `check the DNS record for ${address}, and this machine's name servers`;
-  if (/TLS|SSL|handshake|closed|ECONNRESET/.test(messageOf(error)))
+  if (reason === 'handshake' || /^(ERR_SSL_|ERR_TLS_|ECONNRESET|EPROTO)/.test(code))
     return `either all nodes or none must use --insecure, and ${id} must accept this node's certificate; see the log on ${id}`;
   return `allow TCP from this node to ${address}, and check that ${id} advertises the right address (advertise-addr)`;
 }
@@ -157,7 +161,7 @@ function notContactedProblem({ config, members }: JoinFacts): JoinProblem {
     reason,
     hint:
       `allow TCP from the members to ${address}; if it is open, check for a quorum with 'mokv doctor' on a member, ` +
-      `and if ${nodeName} was removed, run: mokv member add ${nodeName} ${address}`,
+      `and if ${nodeName} was removed, run: ${sh`mokv member add ${nodeName} ${address}`}`,
   };
 }
 

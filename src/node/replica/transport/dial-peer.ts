@@ -92,7 +92,7 @@ async function dialPlain(
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };
   if (await withConnection(address, signal, supportsTls)) {
     const message = 'the peer requires TLS, but this node is running with --insecure';
-    throw new MokvError('UNAVAILABLE', message);
+    throw handshakeError(message);
   }
   const socket = await withConnection(address, signal, async (connected) => connected);
   return { socket, speaksMokv: false };
@@ -168,8 +168,12 @@ async function withConnection<Result>(
   const { host } = address;
   const socket = connect({ ...dialOptions(address), noDelay: true });
   using _ = onAbort(signal, () => {
-    const step = resolver.isUnresolved(host) ? `the lookup of ${host}` : 'connection';
-    socket.destroy(new Error(`${step} timed out`));
+    const metadata = { reason: 'unresolved' } as const;
+    socket.destroy(
+      resolver.isUnresolved(host)
+        ? new MokvError('UNAVAILABLE', `the lookup of ${host} timed out`, { metadata })
+        : new Error('connection timed out'),
+    );
   });
   let ip: string | undefined;
   socket.once('lookup', (_error, first) => {
@@ -240,7 +244,12 @@ async function upgradeToTls(
 
 async function rejectOnClose(socket: Duplex): Promise<never> {
   await once(socket, 'close');
-  throw new MokvError('UNAVAILABLE', 'the connection was closed during the handshake');
+  throw handshakeError('the connection was closed during the handshake');
+}
+
+/** The peer accepted the TCP connection, and then ended it or did not speak the protocol. */
+export function handshakeError(message: string): MokvError {
+  return new MokvError('UNAVAILABLE', message, { metadata: { reason: 'handshake' } });
 }
 
 async function writeBytes(socket: Socket, bytes: Buffer): Promise<void> {

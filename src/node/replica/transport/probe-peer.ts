@@ -6,7 +6,7 @@ import { electionTimeouts } from '../../../shared/cluster/election-timeout.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { Random } from '../../../shared/random.ts';
 import type { PreVote, RaftRequest, RaftResponse } from '../../raft/messages.ts';
-import { type DialedConnection, dialPeer, type Peer } from './dial-peer.ts';
+import { type DialedConnection, dialPeer, handshakeError, type Peer } from './dial-peer.ts';
 import { encodeRequest } from './request-codec.ts';
 import { readResponse } from './snapshot-stream.ts';
 import type { TransportSecurity } from './transport-security.ts';
@@ -85,7 +85,7 @@ function buildPreVote(from: Peer, to: Peer, term: number): PreVote {
 
 function sendPreVote(socket: Duplex, preVote: PreVote): Promise<RaftResponse> {
   return new Promise((resolve, reject) => {
-    const fail = (reason: string): void => reject(new MokvError('UNAVAILABLE', reason));
+    const fail = (reason: string): void => reject(handshakeError(reason));
     socket.on('error', (error) => fail(messageOf(error)));
     socket.on('close', () => fail('the peer closed the connection'));
     readResponse(socket, preVote).then((response) => {

@@ -1,6 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
 import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { AuditedCaller, CertificateName, PresentedToken } from '../audit.ts';
 import { describeCertificateOf, RejectedCredential } from './rejected-credential.ts';
@@ -107,7 +108,7 @@ function validOwnerOf({ user, validFromMs, validToMs }: Identity, nowMs: number)
     { reason: 'expired-certificate', ...(name && { user: name }) },
     {
       hint: name
-        ? `get a new access file ('mokv user issue ${name} --out FILE'), or renew the certificate ('mokv cert renew')`
+        ? `get a new access file ('${sh`mokv user issue ${name} --out=FILE`}'), or renew the certificate ('mokv cert renew')`
         : 'get a new certificate from its CA',
     },
   );

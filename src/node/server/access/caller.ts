@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import type { Subjects } from '../../kv/subjects.ts';
 import type { Origin } from '../activity/origin.ts';
 import type { AuditedCaller, Credentials } from '../audit.ts';
@@ -93,7 +94,7 @@ export function checkPermission(policy: Policy, user: string, permission: Permis
         'PERMISSION_DENIED',
         `user "${user}" has no permissions on this cluster`,
         {
-          hint: `to grant access: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? `mokv user add ${user} --read PREFIX/`}`,
+          hint: `to grant access: ${grantCommand(policy, { user, action: 'consume', object: '' }) ?? sh`mokv user add ${user} --read=PREFIX/`}`,
         },
       );
     case 'authenticated':

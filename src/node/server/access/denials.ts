@@ -67,9 +67,9 @@ export function grantCommand(
   if (subject === undefined || action === 'peer') return undefined;
   const [kind, flag] = [subject.isRole ? 'role' : 'user', formatAction(action)];
   if (action === 'admin' || action === 'observe')
-    return `${sh`mokv ${kind} grant ${user} --${flag}`}`;
+    return String(sh`mokv ${kind} grant ${user} --${flag}`);
   const key = /^(?:[\w/][\w./:@=+-]{0,127})?[\w*]$/.test(object) ? object : 'PREFIX/';
-  return `${sh`mokv ${kind} grant ${user} --${flag}=${key}`}`;
+  return String(sh`mokv ${kind} grant ${user} --${flag}=${key}`);
 }
 
 export function policyLine(user: string, action: Action, object: string): string {

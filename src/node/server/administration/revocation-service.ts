@@ -3,6 +3,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { accessService } from '../../../api/services.ts';
 import { clusterVersionError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
@@ -136,11 +137,11 @@ function remainingCredentials({ summary: { subjects } }: LocalNode, user: string
   return [
     ...(length > 0
       ? [
-          `${user} still has ${count(length, 'token')}: see 'mokv token list ${user}' and 'mokv token revoke ID'`,
+          `${user} still has ${count(length, 'token')}: see '${sh`mokv token list ${user}`}' and 'mokv token revoke ID'`,
         ]
       : []),
     ...(passwordHash
-      ? [`${user} still has a password: change it with 'mokv user passwd ${user}'`]
+      ? [`${user} still has a password: change it with '${sh`mokv user passwd ${user}`}'`]
       : []),
   ];
 }

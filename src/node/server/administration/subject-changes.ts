@@ -3,6 +3,7 @@ import { findDueCredentials, isShortLived } from '../../../shared/cluster/creden
 import { isUserName, userNameRule } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Subject, Subjects } from '../../kv/subjects.ts';
 import { anonymousUser } from '../access/insecure-access.ts';
@@ -103,7 +104,7 @@ export function checkUnused({ subjects }: AccessState, name: string): void {
     'CONDITION_FAILED',
     `role "${name}" is still assigned to ${describeSubject(holder)}`,
     {
-      hint: `revoke the role first: mokv user revoke ${holder.name} --role ${name}`,
+      hint: `revoke the role first: ${sh`mokv user revoke ${holder.name} --role=${name}`}`,
     },
   );
 }
@@ -116,7 +117,7 @@ function newSubject(state: AccessState, { name, isRole }: Named): Subject {
   const existing = state.subjects.byName.get(name);
   if (existing !== undefined) {
     throw new MokvError('CONDITION_FAILED', `${describeSubject(existing)} already exists`, {
-      hint: `choose another name, or add permissions with 'mokv ${kindOf(existing)} grant ${name}'`,
+      hint: `choose another name, or add permissions with '${sh`mokv ${kindOf(existing)} grant ${name}`}'`,
     });
   }
   if (state.policy.isInFile(name)) {
@@ -145,7 +146,7 @@ function applyGrants<Item>(
   for (const name of new Set(revoked.map(nameOf))) {
     if (items.delete(name)) continue;
     throw new MokvError('NOT_FOUND', `${describeSubject(owner)} was not granted ${quoted(name)}`, {
-      hint: `list current grants with 'mokv ${kindOf(owner)} show ${owner.name}'`,
+      hint: `list current grants with '${sh`mokv ${kindOf(owner)} show ${owner.name}`}'`,
     });
   }
   for (const item of granted) items.set(nameOf(item), item);

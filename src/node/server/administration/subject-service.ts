@@ -4,6 +4,7 @@ import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { isUserName } from '../../../shared/cluster/names.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { resolveRangeSpec } from '../../kv/key-range.ts';
@@ -218,7 +219,7 @@ class SubjectService {
       const revocations = userRevocations(state, removed.name);
       if (revokesCaller(state.subjects, revocations, call.caller)) {
         // The writer accepts this only from an administrator in the policy file, who may be the last one.
-        const note = `the certificates of "${call.caller.user}" were not revoked, because you are using one of them; to revoke them, run 'mokv cert revoke --user ${call.caller.user} --force'`;
+        const note = `the certificates of "${call.caller.user}" were not revoked, because you are using one of them; to revoke them, run '${sh`mokv cert revoke --user=${call.caller.user} --force`}'`;
         return { ...removal, notes: [note], isSelf: true };
       }
       return { ...removal, ...planRevocations(state, revocations) };

@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import type { AccessWriter } from './access-writer.ts';
 
@@ -16,7 +17,7 @@ export async function setTokenAuth(
         'CONDITION_FAILED',
         `disabling tokens would lock out the current user "${call.caller.user}", who is using one`,
         {
-          hint: `switch to a certificate ('mokv user issue ${call.caller.user} --credential certificate --out FILE'), or pass --force`,
+          hint: `switch to a certificate ('${sh`mokv user issue ${call.caller.user} --credential=certificate --out=FILE`}'), or pass --force`,
         },
       );
     }

@@ -2,9 +2,9 @@ import { ChurningMap } from '../../../shared/churning-map.ts';
 import {
   leaderChange,
   loadingSnapshotError,
-  overloadError,
+  overload,
 } from '../../../shared/cluster/leader-errors.ts';
-import { MokvError, withoutStack } from '../../../shared/errors.ts';
+import { type ErrorMetadata, MokvError, withoutStack } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { sum } from '../../../shared/sum.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
@@ -133,12 +133,11 @@ export class StoreWrites {
   ): MokvError | undefined {
     if (!this.#node.hasStore) return loadingSnapshotError({ reason: leaderChange });
     if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
-      return overloadError(`${this.#inFlight} writes are already waiting to commit`, tryLater);
+      return writeLimitError(`${this.#inFlight} writes`, { reason: overload });
     }
     const beyond = command.type === 'keepLease' ? extraRenewalsMax : 0;
     if (userInFlight >= this.#limits.writesPerUserMax + beyond) {
-      const message = `${userInFlight} writes by user "${user}" are already waiting to commit`;
-      return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
+      return writeLimitError(`${userInFlight} writes by user "${user}"`);
     }
     const isAdding = addedBytes(this.#node, command) > 0;
     return (
@@ -212,11 +211,16 @@ function checkRetainedDeletions(
   });
 }
 
-const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';
+function writeLimitError(writes: string, metadata?: ErrorMetadata): MokvError {
+  return withoutStack('RESOURCE_EXHAUSTED', `${writes} are already waiting to commit`, {
+    hint: 'nothing was written; try again later, or raise writes-per-user-max',
+    metadata: { ...metadata, limit: 'writes' },
+  });
+}
 
 /** Whether a write was rejected only because too many others were in flight. */
 export function isWriteLimitError(error: unknown): boolean {
-  return error instanceof MokvError && error.hint === tryLater;
+  return error instanceof MokvError && error.metadata.limit === 'writes';
 }
 
 function writeTimeoutError(): MokvError {

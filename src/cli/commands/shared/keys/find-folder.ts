@@ -5,14 +5,14 @@ import type { KvClient } from '../../../../client/kv-client.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
 import { checkText } from '../../../../shared/keys/check-key.ts';
+import { sh } from '../../../../shared/text/hint.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { shellWord } from '../../../../shared/text/shell-word.ts';
 import { resolvePath, splitPath } from '../../../../terminal/key-path.ts';
 import { checkPath } from '../../../advice/check-path.ts';
 import { slashHint } from '../../../advice/slash-hint.ts';
 import { argument } from '../../../framework/arguments/flags.ts';
 import type { LocalRun } from '../../../framework/command-context.ts';
-import { type FolderContext, keyToPaste } from '../../../framework/output/key-to-paste.ts';
+import { type FolderContext, relativeKeyPath } from '../../../framework/output/key-to-paste.ts';
 import { printWarning } from '../../../framework/output/output.ts';
 import type { Traits } from '../../../framework/traits.ts';
 
@@ -25,7 +25,7 @@ export const folderArgument = argument(
 export function quotingHint(name: string): NonNullable<Traits['excessHint']> {
   return ({ operands, flags }) => {
     const kept = flags.flatMap(({ option }) => option.short?.match(/^-[fl]$/) ?? []);
-    return `put a name with spaces in quotes: ${[name, ...kept, shellWord(operands.join(' '))].join(' ')}`;
+    return `put a name with spaces in quotes: ${[name, ...kept, sh`${operands.join(' ')}`].join(' ')}`;
   };
 }
 
@@ -77,7 +77,7 @@ export async function folderNotFound(
   const key = prefix.replace(/\/$/, '');
   const isKey = key !== '' && (await orFailure(hasKey(client, singleKeyRange(key), read))) === true;
   const hint = isKey
-    ? `${quoted(key)} is a key, not a folder; to read it: get ${keyToPaste(run, key)}`
+    ? `${quoted(key)} is a key, not a folder; to read it: ${sh`get ${relativeKeyPath(run, key)}`}`
     : await slashHint(run, client, read, splitPath('', path).rest);
   return new MokvError('NOT_FOUND', `folder ${quoted(prefix)} not found`, {
     hint: hint ?? fallbackHint,

@@ -1,11 +1,12 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { checkText } from '../../../../shared/keys/check-key.ts';
+import { sh } from '../../../../shared/text/hint.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import type { Tree } from '../../../../trees/plan/plan-copy.ts';
 import { treePrefix } from '../../../../trees/tree-prefix.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import { type Run, withOptions } from '../../../framework/command-context.ts';
-import { type FolderContext, keyToPaste } from '../../../framework/output/key-to-paste.ts';
+import { type FolderContext, relativeKeyPath } from '../../../framework/output/key-to-paste.ts';
 
 export const listFlags = [
   flag('--replace-lists', 'replace entire lists without pruning other keys'),
@@ -22,7 +23,7 @@ export const siblingsFlag = flag(
 
 export function siblingHint(place: FolderContext, verb: string): (folder: string) => string {
   return (folder) =>
-    `to select only the folder, use --prefix ${keyToPaste(place, folder, 'PREFIX/')}; to ${verb} these keys, add --include-siblings`;
+    `to select only the folder, use ${sh`--prefix=${relativeKeyPath(place, folder)}`}; to ${verb} these keys, add --include-siblings`;
 }
 
 export const treeFlags = [

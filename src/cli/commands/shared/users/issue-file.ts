@@ -14,8 +14,8 @@ import { replaceFiles } from '../../../../shared/files/replace-files.ts';
 import { isStdout, isStream, writeStream } from '../../../../shared/files/stream-file.ts';
 import { parseCertificates } from '../../../../shared/formats/pem.ts';
 import { invariant } from '../../../../shared/invariant.ts';
+import { sh } from '../../../../shared/text/hint.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
-import { shellWord } from '../../../../shared/text/shell-word.ts';
 import { withClient } from '../../../framework/arguments/connection-options.ts';
 import { parseTtl } from '../../../framework/arguments/flags.ts';
 import type { Run } from '../../../framework/command-context.ts';
@@ -85,7 +85,7 @@ export async function issueFile(
       if (issued === undefined || !(error instanceof MokvError)) throw error;
       throw wrapError(error, {
         message: `the credential for ${change.name} was issued, but not saved: ${error.message}`,
-        hint: `mokv user issue ${change.name} --out FILE`,
+        hint: sh`mokv user issue ${change.name} --out=FILE`,
       });
     });
     invariant(issued !== undefined, 'an access file must contain a credential');
@@ -208,7 +208,7 @@ async function issueToken({
   if (result instanceof MokvError) {
     const message = `${name} was added, but the access file could not be issued: ${result.message}`;
     throw added
-      ? wrapError(result, { message, hint: `mokv user issue ${name} --out FILE` })
+      ? wrapError(result, { message, hint: sh`mokv user issue ${name} --out=FILE` })
       : result;
   }
   const { token, secret, warnings } = result;
@@ -228,7 +228,7 @@ export async function printIssued(
 ): Promise<void> {
   const { out: file = '-' } = run.options;
   if (!(await isStdout(file))) {
-    const next = `next: share the file securely; the recipient runs: mokv context import ${shellWord(basename(file))}`;
+    const next = `next: share the file securely; the recipient runs: ${sh`mokv context import ${basename(file)}`}`;
     await printResult(run, {
       lines: [...lines, `made ${file} with ${summary}`, next],
       record: { ...record, file },

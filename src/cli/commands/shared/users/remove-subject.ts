@@ -1,6 +1,7 @@
 import type { LeaseInfo } from '../../../../client/kv-api.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { orFailure } from '../../../../shared/failures.ts';
+import { advice, sh } from '../../../../shared/text/hint.ts';
 import { count, formatTtl } from '../../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import {
@@ -139,7 +140,7 @@ function printRevocationNote(run: Run, user: string, areRevoked: boolean): Promi
   return printNote(
     run,
     'this cluster cannot revoke certificates until every member is upgraded and none has hold-version',
-    `after the upgrade, and before reusing the name, run 'mokv cert revoke --user ${user} --force'`,
+    advice`after the upgrade, and before reusing the name, run '${sh`mokv cert revoke --user=${user} --force`}'`,
   );
 }
 

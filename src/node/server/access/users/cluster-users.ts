@@ -1,5 +1,6 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
+import { sh } from '../../../../shared/text/hint.ts';
 import { unixTimeMs } from '../../../../shared/time/unix-time.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { noTrust, type Trust } from '../../../kv/trust.ts';
@@ -105,7 +106,7 @@ export class ClusterUsers {
     if (stalenessError !== undefined) throw stalenessError;
     if (!this.#node.summary.subjects.byName.get(user)?.isRole) return;
     throw new MokvError('PERMISSION_DENIED', `"${user}" is a role, not a user`, {
-      hint: `use a user certificate: mokv user add NAME --role ${user} --out FILE`,
+      hint: `use a user certificate: ${sh`mokv user add NAME --role=${user} --out=FILE`}`,
     });
   }
 

@@ -1,5 +1,6 @@
 import type { PeerCertificate } from 'node:tls';
 import { issueTimeOf, normalizeSerial } from '../../../../shared/formats/serial-number.ts';
+import { sh } from '../../../../shared/text/hint.ts';
 import type { Subjects } from '../../../kv/subjects.ts';
 import { type RevokedCertificate, revocationKey, type Trust } from '../../../kv/trust.ts';
 import type { LocalNode } from '../../local-node.ts';
@@ -71,9 +72,10 @@ export class RevokedCertificates {
   }
 
   #issueCommand(user: string): string {
-    if (this.#node.summary.subjects.byName.has(user)) return `mokv user issue ${user} --out FILE`;
+    if (this.#node.summary.subjects.byName.has(user))
+      return String(sh`mokv user issue ${user} --out=FILE`);
     return this.#files.policy.isInFile(user)
-      ? `mokv cert client ${user} --force`
-      : `mokv user add ${user} --read PREFIX/ --out FILE`;
+      ? String(sh`mokv cert client ${user} --force`)
+      : String(sh`mokv user add ${user} --read=PREFIX/ --out=FILE`);
   }
 }
