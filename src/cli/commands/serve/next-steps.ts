@@ -85,7 +85,10 @@ async function formatSteps(loaded: LoadedConfig, environment: Environment): Prom
   const settings = settingsOf(loaded);
   const inUse = await settingsInUse(environment);
   const isFound = inUse.endpoints?.split(',').includes(localEndpoint(loaded.config));
+  // An exported MOKV_INSECURE would reach other programs, and conflicts with a context that has TLS settings.
+  const flag = loaded.config.security === undefined ? ' --insecure' : '';
   const exports = settings
+    .filter(([name]) => name !== 'insecure')
     .filter(([name, value]) => inUse[name] !== value && !(name === 'endpoints' && isFound))
     .map(([name, value]) => `export ${variableNames[name]}=${shellWord(value)}`);
   const mokv =
@@ -93,7 +96,7 @@ async function formatSteps(loaded: LoadedConfig, environment: Environment): Prom
       ? 'npx mokv'
       : shellWord(environment.program ?? 'mokv');
   const commands = ['set greeting hello', 'get greeting', 'status'].map(
-    (rest) => `${mokv} ${rest}`,
+    (rest) => `${mokv} ${rest}${flag}`,
   );
   const where =
     settings.length > 1 ? 'In another terminal' : "On a machine with root's certificate";
@@ -124,8 +127,7 @@ async function settingsInUse(
   if (found === undefined || found.context.value !== undefined) return {};
   const { security } = found;
   const endpoints = found.endpoints.value.join();
-  if (security.type === 'insecure') return { endpoints, insecure: 'true' };
-  if (security.type === 'token') return { endpoints };
+  if (security.type !== 'tls') return { endpoints };
   const { cacert, cert, key } = security;
   return { endpoints, cacert: cacert.value, cert: cert.value, key: key.value };
 }

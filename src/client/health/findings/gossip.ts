@@ -60,7 +60,7 @@ function* keyFindings(facts: HealthContext): Findings {
         following.map(([id, { gossipKeys }]) => [id, keysDigest(gossipKeys?.fingerprints ?? [])]),
       ),
       chooseFix: () =>
-        "on a member with the correct keys, find its primary key with 'mokv gossip keys list' and run 'mokv gossip keys use KEY'; the others then fetch its keys",
+        "on a member with the correct keys, find its primary key with 'mokv gossip keys list' and pipe it to 'mokv gossip keys use -'; the others then fetch its keys",
     });
   }
   for (const id of others) {

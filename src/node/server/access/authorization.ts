@@ -276,7 +276,10 @@ async function recordActivePolicy(
   { policy, text }: Rules,
 ): Promise<void> {
   for (const warning of policy.file.warnings) log.warn({ warning }, 'access control policy');
-  if (copyFile === undefined || (await readTextFile(copyFile).catch(() => '')) === text.policy)
+  if (
+    copyFile === undefined ||
+    (await readTextFile(copyFile).catch(() => undefined)) === text.policy
+  )
     return;
   await writeChanges([{ file: copyFile, content: text.policy }]).catch((error: unknown) =>
     log.warn({ reason: messageOf(error) }, 'no copy of the policy is kept'),
