@@ -118,7 +118,7 @@ describe('mokv cert ca, server, peer and client', () => {
   it('replaces a certificate only on request', async () => {
     const before = await readFile(inHome('server.pem'), 'utf8');
     expect(await cert(['server', '--host', 'a'])).toEqual({
-      exit: 6,
+      exit: 4,
       stdout: '',
       stderr: `mokv: ${inHome('server-key.pem')} already exists\nhint: pass --force to replace it\n`,
     });
@@ -148,7 +148,7 @@ describe('mokv cert ca, server, peer and client', () => {
 
   it('does not suggest replacing the CA', async () => {
     expect(await cert(['ca'])).toMatchObject({
-      exit: 6,
+      exit: 4,
       stderr: expect.stringContaining('hint: use a different --dir: '),
     });
   });
