@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { MokvError, withHint } from '../shared/errors.ts';
 import { areReadableFilesAllowed } from '../shared/files/private-mode.ts';
 import { readSmallFile } from '../shared/files/small-file.ts';
+import { sh } from '../shared/text/hint.ts';
 
 /** The user and group of the reading process. */
 interface Reader {
@@ -74,9 +75,9 @@ export function checkKeyPermissions(file: KeyFile, reader: Reader): void {
 }
 
 function modeHint({ path, uid, gid }: KeyFile, reader: Reader): string {
-  if (uid === reader.uid) return `chmod 600 ${path}`;
-  const group = gid === reader.gid ? '' : `chgrp ${reader.gid} ${path} && `;
-  return `as root: ${group}chmod 640 ${path}`;
+  if (uid === reader.uid) return String(sh`chmod 600 ${path}`);
+  const group = gid === reader.gid ? '' : `${sh`chgrp ${reader.gid} ${path}`} && `;
+  return `as root: ${group}${sh`chmod 640 ${path}`}`;
 }
 
 async function explainDenial(error: unknown, path: string, reader: Reader): Promise<never> {

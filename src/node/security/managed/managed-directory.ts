@@ -64,8 +64,8 @@ export function trialEndpoint(
 
 /** The fix for a failed renewal. */
 export function renewalFailureHint(error: unknown, directory: string): string {
-  const isAboutFile = !(error instanceof MokvError) || error.message.includes(directory);
-  if (!isAboutFile && error.hint !== undefined) return error.hint;
+  const { code, metadata, hint } = error instanceof MokvError ? error : {};
+  if (hint && (code === 'INVALID_ARGUMENT' || metadata?.reason === 'unusable-ca')) return hint;
   return (
     `make ${directory} writable by the node, copy a lost ca.pem or ca-key.pem from another member, ` +
     'and delete a corrupt server, peer or root-client certificate'

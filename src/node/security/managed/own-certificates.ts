@@ -256,6 +256,7 @@ function requireValidSigner(signer: X509Certificate, { managed, now }: RenewalIn
         now < from
           ? earlyAuthorityHint(managed.directory)
           : "check the system clock; to replace an expired CA, see 'mokv cert rotate-ca --help'",
+      metadata: { reason: 'unusable-ca' },
     },
   );
 }
