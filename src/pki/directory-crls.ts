@@ -4,8 +4,8 @@ import { authorityPaths, readRotation } from './ca-directory.ts';
 import { isSameAuthority } from './certificate-chain.ts';
 import { isPresent } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';
-import { crlName, publishFile } from './node-directories.ts';
-import { type RevocationList, readRevocationFile } from './revocation-list.ts';
+import { publishFile } from './node-directories.ts';
+import { crlName, type RevocationList, readRevocationFile } from './revocation-list.ts';
 import { revocation, revocationListPem, signRevocationList } from './sign-revocation-list.ts';
 
 /** Reads the CRLs in a directory's `crl.pem`. Returns none if the file is missing. */

@@ -16,9 +16,7 @@ import { isHostName, toSubjectAltName } from './certificate-names.ts';
 import { createIdentitySet, type GeneratedFiles, plainFileNames } from './identity-set.ts';
 import { changeFile, makePrivateDirectory, writeNewFile } from './private-file.ts';
 import type { Profiles } from './profiles.ts';
-
-/** Name of the CRL file in a certificate directory. */
-export const crlName = 'crl.pem';
+import { crlName } from './revocation-list.ts';
 
 export interface NodeSet {
   /** The CA directory. The CA is created there if it is missing. */

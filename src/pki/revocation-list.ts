@@ -5,6 +5,9 @@ import { decodePemBlock, isDer, type PemBlock, parsePem } from '../shared/format
 import { normalizeSerial } from '../shared/formats/serial-number.ts';
 import { contentOf, type DerValue, decodeOid, decodeTime, derTags, derValues } from './der.ts';
 
+/** Name of the CRL file in a certificate directory. */
+export const crlName = 'crl.pem';
+
 const limits = {
   /** Maximum CRL file size. For comparison, a CRL with 100,000 entries is 6 MiB. */
   bytesMax: 16 * 1024 * 1024,

@@ -8435,6 +8435,9 @@ export namespace mokv {
 
             /** RestoreStart discardExisting */
             discardExisting?: (boolean|null);
+
+            /** RestoreStart withRevoked */
+            withRevoked?: (boolean|null);
         }
 
         /** Represents a RestoreStart. */
@@ -8454,6 +8457,9 @@ export namespace mokv {
 
             /** RestoreStart discardExisting. */
             discardExisting?: (boolean|null);
+
+            /** RestoreStart withRevoked. */
+            withRevoked?: (boolean|null);
 
             /**
              * Creates a new RestoreStart instance using the specified properties.
@@ -8609,6 +8615,9 @@ export namespace mokv {
 
             /** RestoreSnapshotResponse keepsVersions */
             keepsVersions?: (boolean|null);
+
+            /** RestoreSnapshotResponse stillRevoked */
+            stillRevoked?: (number|null);
         }
 
         /** Represents a RestoreSnapshotResponse. */
@@ -8631,6 +8640,9 @@ export namespace mokv {
 
             /** RestoreSnapshotResponse keepsVersions. */
             keepsVersions: boolean;
+
+            /** RestoreSnapshotResponse stillRevoked. */
+            stillRevoked: number;
 
             /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.

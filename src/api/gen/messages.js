@@ -23668,6 +23668,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [dryRun] RestoreStart dryRun
              * @property {mokv.v1.IBackupSize|null} [size] RestoreStart size
              * @property {boolean|null} [discardExisting] RestoreStart discardExisting
+             * @property {boolean|null} [withRevoked] RestoreStart withRevoked
              */
 
             /**
@@ -23708,12 +23709,26 @@ export const mokv = $root.mokv = (() => {
              */
             RestoreStart.prototype.discardExisting = null;
 
+            /**
+             * RestoreStart withRevoked.
+             * @member {boolean|null|undefined} withRevoked
+             * @memberof mokv.v1.RestoreStart
+             * @instance
+             */
+            RestoreStart.prototype.withRevoked = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RestoreStart.prototype, "_discardExisting", {
                 get: $util.oneOfGetter($oneOfFields = ["discardExisting"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RestoreStart.prototype, "_withRevoked", {
+                get: $util.oneOfGetter($oneOfFields = ["withRevoked"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -23751,6 +23766,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.BackupSize.encode(message.size, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.discardExisting != null && $Object.hasOwnProperty.call(message, "discardExisting"))
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.discardExisting);
+                if (message.withRevoked != null && $Object.hasOwnProperty.call(message, "withRevoked"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.withRevoked);
                 return writer;
             };
 
@@ -23807,6 +23824,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.discardExisting = reader.bool();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.withRevoked = reader.bool();
                             continue;
                         }
                     }
@@ -24149,6 +24172,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [keys] RestoreSnapshotResponse keys
              * @property {number|null} [keysBefore] RestoreSnapshotResponse keysBefore
              * @property {boolean|null} [keepsVersions] RestoreSnapshotResponse keepsVersions
+             * @property {number|null} [stillRevoked] RestoreSnapshotResponse stillRevoked
              */
 
             /**
@@ -24198,6 +24222,14 @@ export const mokv = $root.mokv = (() => {
             RestoreSnapshotResponse.prototype.keepsVersions = false;
 
             /**
+             * RestoreSnapshotResponse stillRevoked.
+             * @member {number} stillRevoked
+             * @memberof mokv.v1.RestoreSnapshotResponse
+             * @instance
+             */
+            RestoreSnapshotResponse.prototype.stillRevoked = 0;
+
+            /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RestoreSnapshotResponse
@@ -24233,6 +24265,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keysBefore);
                 if (message.keepsVersions != null && $Object.hasOwnProperty.call(message, "keepsVersions"))
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.keepsVersions);
+                if (message.stillRevoked != null && $Object.hasOwnProperty.call(message, "stillRevoked"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.stillRevoked);
                 return writer;
             };
 
@@ -24295,6 +24329,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.keepsVersions = reader.bool();
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.stillRevoked = reader.uint32();
                             continue;
                         }
                     }

@@ -37,6 +37,7 @@ export interface Snapshot {
 interface RestoreOptions extends CallOptions {
   readonly dryRun?: boolean;
   readonly withUsers?: boolean;
+  readonly withRevoked?: boolean;
   readonly discardExisting?: boolean;
 }
 
@@ -268,7 +269,8 @@ export class ClusterClient {
 
   /**
    * Replaces all keys with the snapshot's contents. Nothing changes if the data does not match the snapshot's digest.
-   * `withUsers` also replaces users and roles, which reinstates removed users, revoked tokens and old passwords.
+   * `withUsers` also replaces users and roles. Tokens and passwords that the cluster has revoked or changed stay
+   * invalid, unless `withRevoked` is set.
    *
    * Use `discardExisting` if the snapshot does not fit in memory alongside the existing data. It performs a dry run and
    * then clears the store, which stays empty until the restore finishes. If the restore fails, the store is left empty.
@@ -288,11 +290,12 @@ export class ClusterClient {
   }
 
   #upload(snapshot: Snapshot, options: RestoreOptions): Promise<mokv.v1.RestoreSnapshotResponse> {
-    const { dryRun = false, withUsers, discardExisting, ...call } = options;
+    const { dryRun = false, withUsers, withRevoked, discardExisting, ...call } = options;
     const settings = {
       dryRun,
       size: snapshot.size ?? null,
       discardExisting: discardExisting || null,
+      withRevoked: withRevoked || null,
     };
     const start = withUsers ? { startWithUsers: settings } : { start: settings };
     const upload = {

@@ -15,6 +15,7 @@ import type { Shutdown } from '../runtime/shutdown.ts';
 import { describePolicyDifference } from '../security/managed/shared-policy.ts';
 import { tlsMetrics, tlsStatusOf } from '../security/tls/certificate-reports.ts';
 import { startTlsGrpcServer } from '../security/tls/client-tls.ts';
+import { readUnenforcedCrl } from '../security/tls/revocations.ts';
 import { type AuthoritySource, createUserSigner } from '../security/tls/user-signer.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
@@ -136,7 +137,7 @@ export async function startServices(
       }),
       clientsRpc({ ...access, node, activity }),
       ...administrationRpcs(options.administration),
-      ...snapshotRpcs(options),
+      ...snapshotRpcs({ ...options, readListed: () => readUnenforcedCrl(config) }),
       ...accessControlRpcs(options, accessWriter, sharing),
     ],
     probes: probeRpcs({ ...options, store }),

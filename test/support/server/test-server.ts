@@ -101,6 +101,7 @@ export class TestServer {
   readonly administration = new FakeAdministration();
   readonly inspection = new FakeInspection();
   readonly journal = new Journal(Date.now);
+  readListed: Parameters<typeof snapshotRpcs>[0]['readListed'] = async () => [];
   readonly audit: FakeAudit;
   readonly statistics: Statistics;
   readonly log = new CapturedLog();
@@ -197,7 +198,7 @@ export class TestServer {
         { readSigner: rejectUnmanaged, report: rejectUnmanaged, install: rejectUnmanaged },
         writer,
       ),
-      ...snapshotRpcs(operators),
+      ...snapshotRpcs({ ...operators, readListed: () => this.readListed() }),
       ...accessRpcs(node, this.#access, this.users),
       ...policyRpcs({ node, authorization: this.#access, writer, shared: unsharedState }),
       ...subjectRpcs(node, writer, authority.userSigner, journal),

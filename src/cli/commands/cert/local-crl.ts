@@ -4,8 +4,8 @@ import { authorityPaths, readOtherAuthority } from '../../../pki/ca-directory.ts
 import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { readAuthority } from '../../../pki/certificate-files.ts';
 import { publishCrls, type SignedCrl, signNextCrl } from '../../../pki/directory-crls.ts';
-import { crlName } from '../../../pki/node-directories.ts';
 import type { RevocationList } from '../../../pki/revocation-list.ts';
+import { crlName } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { normalizeSerial } from '../../../shared/formats/serial-number.ts';
 import { dayMs } from './directory.ts';

@@ -12,6 +12,7 @@ import {
 import { releasedSamples } from '../../../../test/support/processes/released-build.ts';
 import { readSnapshotData } from '../../../api/snapshot-file.ts';
 import { SnapshotReader } from '../../../node/kv/snapshot/snapshot-reader.ts';
+import { readOfflineData } from '../../../node/start/offline/offline-data.ts';
 
 const sample = join(releasedSamples, '321f01d');
 
@@ -98,6 +99,25 @@ describe('restore', () => {
     expect(saved.length).toBeGreaterThan(300);
     expect(await keysIn(again)).toEqual(saved);
   });
+
+  it.each(['restore', 'recover'])(
+    "%s keeps the certificates in the node's own CRL revoked",
+    async (command) => {
+      const mokv = (...words: string[]) => runCommand(words, { environment: { home } });
+      await mokv('cert', 'init');
+      expect(await mokv('cert', 'revoke', '0A1B', '--offline')).toMatchObject({ exit: 0 });
+      if (command === 'restore') dir = join(home, 'new');
+      const start = () => (command === 'restore' ? restore(backup, dir) : data(['recover', '-y']));
+      const crl = join(home, '.mokv', 'crl.pem');
+      const intact = readFileSync(crl);
+      await writeFile(crl, intact.subarray(0, 100));
+      expect(await start()).toMatchObject({ exit: 4, stderr: expect.stringContaining(crl) });
+      await writeFile(crl, intact);
+      expect(await start()).toMatchObject({ exit: 0 });
+      const { store } = await readOfflineData({ dataDir: dir });
+      expect([...store.subjects.trust.revocations.values()]).toMatchObject([{ serial: '0A1B' }]);
+    },
+  );
 
   it('rejects a corrupt file without creating a directory', async () => {
     const bytes = readFileSync(backup);

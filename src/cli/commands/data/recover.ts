@@ -1,3 +1,4 @@
+import { readUnenforcedCrl } from '../../../node/security/tls/revocations.ts';
 import type { OfflineData } from '../../../node/start/offline/offline-data.ts';
 import {
   planRecovery,
@@ -59,6 +60,7 @@ async function recoverData(run: LocalRun<typeof flags>): Promise<void> {
   const node = {
     address: formatHostPort(config.advertised.rpc),
     holdsVersion: config.holdsVersion,
+    listed: await readUnenforcedCrl(config),
   };
   const plan = planRecovery(data, node, Math.random, unixTimeMs());
   const keys = plan.state.items.size;

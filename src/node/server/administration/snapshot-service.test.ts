@@ -9,6 +9,7 @@ import { clusterService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
+import type { Subject } from '../../kv/subjects.ts';
 
 type Part = mokv.v1.ISnapshotPart;
 
@@ -25,12 +26,20 @@ describe('a snapshot over the API', () => {
     return response ?? [];
   }
 
-  async function restored(parts: readonly Part[], dryRun = false, start = 'start') {
+  async function restored(
+    parts: readonly Part[],
+    dryRun = false,
+    start = 'start',
+    withRevoked = false,
+  ) {
     const client = await server.connectAs('root');
     const requests = parts.map(({ data, digest }) =>
       data ? { data } : { digest: digest ?? null },
     );
-    return sendAll(client, clusterService.restoreSnapshot, [{ [start]: { dryRun } }, ...requests]);
+    return sendAll(client, clusterService.restoreSnapshot, [
+      { [start]: { dryRun, withRevoked } },
+      ...requests,
+    ]);
   }
 
   const contents = () => [...server.node.view().entries()].map(([key, { value }]) => [key, value]);
@@ -235,6 +244,60 @@ describe('a snapshot over the API', () => {
       byName: new Map([['ann', someUser('ann')]]),
     });
     expect(server.audit.acts.at(-1)?.object).toEqual({ keys: 0, with_users: true });
+  });
+
+  describe('with users whose credentials were withdrawn since', () => {
+    const user = (name: string) => server.node.subjects.byName.get(name);
+    const ann = { ...someUser('ann'), tokens: [], passwordHash: 'new hash' };
+    let parts: readonly Part[];
+
+    beforeEach(async () => {
+      const { node } = server;
+      node.apply({ ...setUser(0, 'ann'), trust: { acceptsTokens: true } });
+      node.apply(setUser(1, 'bob'));
+      node.apply(setUser(2, 'eve'));
+      [, ...parts] = await saved();
+      node.apply({ ...setUser(3, 'ann'), subject: { ...ann, rules: [] } });
+      node.apply({ ...setUser(4, 'eve'), subject: undefined, trust: { acceptsTokens: false } });
+    });
+
+    it('restores the users and their rules, but no withdrawn token or password', async () => {
+      const { response } = await restored(parts, false, 'startWithUsers');
+      expect(response?.stillRevoked).toBe(4);
+      expect(['ann', 'bob', 'eve'].map(user)).toEqual([
+        ann,
+        someUser('bob'),
+        { ...someUser('eve'), tokens: [], passwordHash: '' },
+      ]);
+      expect(server.node.subjects.trust.acceptsTokens).toBe(false);
+    });
+
+    it('reinstates them on request', async () => {
+      await restored(parts, false, 'startWithUsers', true);
+      expect(['ann', 'eve'].map(user)).toEqual(['ann', 'eve'].map(someUser));
+      expect(server.node.subjects.trust.acceptsTokens).toBe(true);
+    });
+
+    it("refuses a related cluster's backup, in which they may be newer instead", async () => {
+      const before = server.node.subjects;
+      const header = { format: 1, clusterId: 'f'.repeat(16) };
+      const backupOf = (one: Subject) =>
+        withDigest(recordOf({ header: { ...header, subjects: { subjects: [one] } } }));
+      const refused = await restored(backupOf(someUser('ann')), false, 'startWithUsers');
+      expect(JSON.stringify(refused)).toContain('that this cluster may have revoked');
+      expect(server.node.subjects).toBe(before);
+      const namesake = { ...someUser('ann'), createdMs: 1 };
+      await restored(backupOf(namesake), false, 'startWithUsers');
+      expect(user('ann')).toEqual(namesake);
+    });
+  });
+
+  it("revokes what the node's own CRL lists when it restores another cluster's backup", async () => {
+    server.node.apply(setUser(0, 'ann'));
+    const listed = [{ serial: '0B', user: '', revokedMs: 1, expiresMs: 0 }];
+    server.readListed = async () => listed;
+    await restored(withDigest(recordOf({ header: { format: 1, clusterId: 'f'.repeat(16) } })));
+    expect([...server.node.subjects.trust.revocations.values()]).toEqual(listed);
   });
 
   it.each([

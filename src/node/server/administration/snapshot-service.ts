@@ -14,9 +14,11 @@ import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { RestoredAccess } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
+import type { RevokedCertificate } from '../../kv/trust.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { StoreSize } from '../../runtime/memory/store-quota.ts';
 import type { Slices } from '../../runtime/pacer/pacer.ts';
+import type { AuditObject } from '../audit.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import { type LocalNode, usableClusterVersion } from '../local-node.ts';
@@ -27,6 +29,7 @@ import {
   malformedSnapshotError,
 } from './backup-reader.ts';
 import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
+import { withListed, withoutWithdrawn } from './restored-credentials.ts';
 import { keepCertificateRecords, revokeDroppedUsers } from './revocation-changes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
@@ -38,10 +41,13 @@ const limits = {
 export interface SnapshotServiceOptions {
   readonly node: LocalNode;
   readonly journal: Journal;
+  /** Reads the certificates in the node's own CRL, if it does not enforce that file. */
+  readListed(): Promise<readonly RevokedCertificate[]>;
 }
 
 /** The methods of mokv.v1.Cluster that save and restore the whole store. */
-export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
+export function snapshotRpcs(options: SnapshotServiceOptions): Rpc[] {
+  const { node, journal } = options;
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     serverStream({
@@ -55,7 +61,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       requires,
       audit: { type: 'admin' },
       handle: async (requests, call) => {
-        const restore = new Restore(node, call);
+        const restore = new Restore(options, call);
         const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
 
@@ -94,6 +100,7 @@ async function restoreSnapshot(
 
 class Restore {
   readonly #node: LocalNode;
+  readonly #readListed: SnapshotServiceOptions['readListed'];
   readonly #step: RestoreStep;
   readonly #call: ServedCall;
   readonly #id = byteStringOfText(randomUUID());
@@ -102,6 +109,7 @@ class Restore {
   /** Undefined until the start message arrives. */
   isDryRun: boolean | undefined;
   withUsers = false;
+  #withRevoked = false;
   #expectedDigest: Buffer | undefined;
   /** The cluster version that determines which features the restore commands may use. */
   #version: number = clusterVersions.first;
@@ -112,7 +120,8 @@ class Restore {
   readonly #totals = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
   #discardsStore = false;
 
-  constructor(node: LocalNode, call: ServedCall) {
+  constructor({ node, readListed }: SnapshotServiceOptions, call: ServedCall) {
+    this.#readListed = readListed;
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
     this.#step = createRestoreStep(node, call);
@@ -140,34 +149,50 @@ class Restore {
     if (this.#expectedDigest === undefined)
       throw malformedSnapshotError('the stream ended before the digest');
     const backup = this.#backup.finish(this.#expectedDigest);
-    // A cluster that restores its own backup is not its own successor.
-    const clusterId =
-      backup.clusterId === this.#node.read(this.#call.caller).view().cluster?.id
-        ? ''
-        : backup.clusterId;
-    const { keys: keysBefore, revision, raft } = this.#node.status();
-    const source = { ...backup, clusterId };
-    const access = accessToRestore(source, this.withUsers, this.#version, raft.versionHolders);
-    const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
+    const { keys: keysBefore, revision } = this.#node.status();
     await this.#stage();
     await this.#staging;
+    // After the last wait, so that it sees the latest revocations.
+    const { access, stillRevoked } = await this.#planAccess(backup);
+    const keepsVersions = this.#keepsVersions;
+    const response = { keys: backup.keys, keysBefore, keepsVersions, stillRevoked };
     if (this.isDryRun) return { ...response, revision };
     return { ...response, revision: await this.#finishRestore(backup, access) };
   }
 
+  async #planAccess(
+    saved: BackupSummary,
+  ): Promise<{ access: RestoredAccess; stillRevoked: number }> {
+    const node = this.#node;
+    const id = node.read(this.#call.caller).view().cluster?.id;
+    const isOwn = saved.clusterId === id;
+    const listed = isOwn ? [] : await this.#readListed();
+    if (this.withUsers) await node.readBarrier();
+    const { backup, withdrawn } =
+      this.withUsers && !this.#withRevoked
+        ? withoutWithdrawn(saved, { id, subjects: node.summary.subjects })
+        : { backup: saved, withdrawn: 0 };
+    const source = {
+      subjects: backup.subjects,
+      trust: withListed(backup.trust, listed),
+      // A cluster that restores its own backup is not its own successor.
+      clusterId: isOwn ? '' : backup.clusterId,
+    };
+    const { versionHolders } = node.status().raft;
+    const access = accessToRestore(source, this.withUsers, this.#version, versionHolders);
+    return { access, stillRevoked: withdrawn };
+  }
+
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
-    const { dryRun, size, discardExisting } = start;
+    const { dryRun, size, discardExisting, withRevoked } = start;
     if (this.isDryRun !== undefined) throw malformedSnapshotError('duplicate start message');
     const node = this.#node;
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
+    this.#withRevoked = withRevoked ?? false;
     this.#discardsStore = discardExisting ?? false;
     // Set this first so that failed restores are audited with these details too.
-    this.#call.record.auditDetail = {
-      ...(dryRun && { dry_run: true }),
-      ...(withUsers && { with_users: true }),
-      ...(discardExisting && { discard_existing: true }),
-    };
+    this.#call.record.auditDetail = auditedOptions(start, withUsers);
     // The restore depends on the current cluster ID, cluster version and revision, so wait for this node to catch up in
     // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
@@ -305,6 +330,15 @@ class Restore {
     // Prevent an unhandled rejection if staging fails before it is awaited.
     this.#staging.catch(() => undefined);
   }
+}
+
+function auditedOptions(start: mokv.v1.IRestoreStart, withUsers: boolean): AuditObject {
+  return {
+    ...(start.dryRun && { dry_run: true }),
+    ...(withUsers && { with_users: true }),
+    ...(start.withRevoked && { with_revoked: true }),
+    ...(start.discardExisting && { discard_existing: true }),
+  };
 }
 
 function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): BackupSize {

@@ -10,9 +10,10 @@ import { raiseRevisions } from '../../kv/snapshot/raise-revisions.ts';
 import { encodeSnapshot } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../../kv/store-state.ts';
 import { withRestoredAccess } from '../../kv/subjects.ts';
-import { inheritTrust, noTrust } from '../../kv/trust.ts';
+import { inheritTrust, noTrust, type RevokedCertificate } from '../../kv/trust.ts';
 import type { SnapshotMeta } from '../../raft/entry.ts';
 import { type AuditRecord, OfflineRecords } from '../../security/audit/audit-record.ts';
+import { withListed } from '../../server/administration/restored-credentials.ts';
 import { preserveOwner } from '../../storage/directory.ts';
 import { copyAside } from '../../storage/set-aside.ts';
 import { saveSnapshot } from '../replica-disk.ts';
@@ -43,13 +44,20 @@ export function toRecoverable<Data extends DiskContents>({
   return { ...rest, state: store.state() };
 }
 
+interface RecoveredNode {
+  /** Used if the node is not in the Raft configuration. */
+  readonly address: string;
+  readonly holdsVersion?: boolean;
+  /** The certificates in the node's own CRL. */
+  readonly listed?: readonly RevokedCertificate[];
+}
+
 /**
- * Plans what `recover` will write, without touching the disk. Drains the keys from `data.state`. `address` is used if
- * the node is not in the Raft configuration.
+ * Plans what `recover` will write, without touching the disk. Drains the keys from `data.state`.
  */
 export function planRecovery(
   data: Recoverable<DiskContents>,
-  { address, holdsVersion }: { readonly address: string; readonly holdsVersion?: boolean },
+  { address, holdsVersion, listed = [] }: RecoveredNode,
   random: Random,
   timeMs: number,
 ): Recovery {
@@ -63,7 +71,10 @@ export function planRecovery(
     version: holdsVersion ? held : clusterVersions.current,
   };
   const index = last.index + 1;
-  const source = { trust: state.subjects.trust, clusterId: data.cluster?.id ?? '' };
+  const source = {
+    trust: withListed(state.subjects.trust, listed),
+    clusterId: data.cluster?.id ?? '',
+  };
   const subjects = withRestoredAccess(
     { ...state.subjects, trust: noTrust },
     { trust: inheritTrust(source, true) ?? {} },

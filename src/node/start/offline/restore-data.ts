@@ -12,7 +12,9 @@ import { encodeSnapshot } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../../kv/store-state.ts';
 import { noSubjects, withRestoredAccess } from '../../kv/subjects.ts';
 import { markRestored } from '../../membership/restored-node.ts';
+import { readUnenforcedCrl } from '../../security/tls/revocations.ts';
 import { accessToRestore } from '../../server/administration/backup-reader.ts';
+import { withListed } from '../../server/administration/restored-credentials.ts';
 import { checkDirectory } from '../../storage/check-access.ts';
 import { exists, prepareDirectoryLikeParent } from '../../storage/directory.ts';
 import { diskError } from '../../storage/disk-error.ts';
@@ -45,13 +47,15 @@ export async function rejectUsedDirectory({ dataDir, nodeName }: RestoredNode): 
 
 /** Plans a new single-node cluster from a verified backup, without writing anything. */
 export async function planRestore(
-  { nodeName, advertised }: RestoredNode,
+  config: RestoredNode & Pick<NodeConfig, 'security'>,
   data: AsyncIterable<Uint8Array>,
   withUsers = false,
 ): Promise<Recovery> {
+  const { nodeName, advertised } = config;
+  const listed = await readUnenforcedCrl(config);
   const { backup, clusterId } = await readBackup(data);
   const { byName, trust } = backup.subjects;
-  const source = { clusterId, trust, subjects: [...byName.values()] };
+  const source = { clusterId, trust: withListed(trust, listed), subjects: [...byName.values()] };
   const access = accessToRestore(source, withUsers, clusterVersions.current, []);
   const subjects = withRestoredAccess(noSubjects, access);
   const self = {
