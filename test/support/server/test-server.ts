@@ -82,7 +82,6 @@ export interface TestServerOptions {
   readonly node?: FakeNode;
   /** Overrides for the default limits. */
   readonly limits?: Partial<ServiceLimits>;
-  /** Defaults to a large memory pool. */
   readonly pool?: MemoryPool;
   readonly host?: string;
   readonly connectionsPerAddressMax?: number;

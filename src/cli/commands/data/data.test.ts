@@ -114,7 +114,7 @@ describe('restore', () => {
       expect(await start()).toMatchObject({ exit: 4, stderr: expect.stringContaining(crl) });
       await writeFile(crl, intact);
       expect(await start()).toMatchObject({ exit: 0 });
-      const { store } = await readOfflineData({ dataDir: dir });
+      const { store } = await readOfflineData({ dataDir: dir, nodeName: undefined }, () => {});
       expect([...store.subjects.trust.revocations.values()]).toMatchObject([{ serial: '0A1B' }]);
     },
   );

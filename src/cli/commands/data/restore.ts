@@ -81,7 +81,10 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   await printRestored(run, contents, { lines, record });
   // Even without the users, the policy file grants access to certificates such as root's.
   if (config.security !== undefined && !run.options.withUsers)
-    await printWarning(run, 'certificates revoked since the backup become valid again');
+    await printWarning(
+      run,
+      "certificates revoked since the backup become valid again, unless this node's crl.pem lists them",
+    );
   await warnAboutPolicy(run, config);
   // An empty directory does not show whether the lost cluster was held, so say this in any case.
   await (config.holdsVersion ? printWarning : printNote)(

@@ -191,9 +191,10 @@ it("reports whether the backup's users are restored", async () => {
   expect((await mokv(`snapshot restore ${file} -y`)).stderr).toContain('pass --with-users');
   for (const flags of ['--with-users', '--with-users --dry-run']) {
     const { stderr } = await mokv(`snapshot restore ${file} ${flags}`, { typed: 'n\n' });
-    expect(stderr).toContain('removed users, revoked tokens and old passwords become valid again');
-    expect(stderr).toContain('certificates revoked since the backup');
+    expect(stderr).toContain('removed users and permissions come back');
+    expect(stderr).toContain('revoked since the backup');
   }
+  expect(await mokv(`snapshot restore ${file} -y --with-revoked`)).toMatchObject({ exit: 2 });
 });
 
 it.each([

@@ -35,6 +35,7 @@ import {
 
 const restoreFlags = [
   flag('--with-users', 'also replace users, roles, passwords and tokens'),
+  flag('--with-revoked', 'with --with-users, reinstate revoked tokens and old passwords'),
   flag(
     '--discard-existing',
     'empty the store first to free space; it stays empty if the restore fails',
@@ -101,6 +102,7 @@ export const command: GroupDeclaration = {
           keys_before: z.number(),
           dry_run: z.boolean(),
           ...usersSchema(z, 'only with --with-users'),
+          still_revoked: z.number().optional().describe('tokens and passwords that were left out'),
         }),
       action: restoreSnapshot,
     }),
@@ -115,8 +117,12 @@ export const command: GroupDeclaration = {
   },
 };
 
-const restoredCredentialsWarning =
-  'removed users, revoked tokens and old passwords become valid again, and in a new cluster so do certificates revoked since the backup';
+function describeReinstated(withRevoked = false): string {
+  const what = withRevoked
+    ? 'removed users, revoked tokens and old passwords become valid again'
+    : 'removed users and permissions come back';
+  return `${what}, and a new cluster may accept credentials that were revoked since the backup`;
+}
 
 async function dismissStoppedBackups(run: Run): Promise<void> {
   await withClient(run, ({ cluster }, call) => cluster.dismissBackups(call));
@@ -172,6 +178,8 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
 
 /** Verifies the whole file before prompting the user or sending any data. */
 async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Promise<void> {
+  if (run.options.withRevoked && !run.options.withUsers)
+    throw new MokvError('USAGE', '--with-revoked requires --with-users');
   if (!run.options.dryRun) requireConfirmable(run, 'replacing all keys');
   await withFile(run, file, async (path) => {
     const contents = await verifySnapshotFile(run, path);
@@ -190,7 +198,7 @@ async function confirmRestore(
   );
   const now = `all ${count(keys, 'key')} at revision ${revision}`;
   const users = run.options.withUsers
-    ? `, and all users and roles with ${describeUsers(contents)} (${restoredCredentialsWarning})`
+    ? `, and all users and roles with ${describeUsers(contents)} (${describeReinstated(run.options.withRevoked)})`
     : '';
   const risk = run.options.discardExisting
     ? 'The store is emptied first, and stays empty if the restore fails. '
@@ -204,6 +212,7 @@ async function restore(
   contents: SnapshotContents,
 ): Promise<void> {
   const { dryRun = false, withUsers = false, discardExisting = false } = run.options;
+  const settings = { dryRun, withUsers, discardExisting, withRevoked: run.options.withRevoked ?? false };
   const label = dryRun ? 'checking' : 'restoring';
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);
@@ -216,14 +225,24 @@ async function restore(
   }
   const snapshot = { read, digest: contents.digest, size: contents.size };
   const response = await withTransferClient(run, ({ cluster }, call) =>
-    cluster.restoreSnapshot(snapshot, { ...call, dryRun, withUsers, discardExisting }),
+    cluster.restoreSnapshot(snapshot, { ...call, ...settings }),
   ).finally(() => progress.end());
-  const { revision, keys, keysBefore } = response;
+  const { revision, keys, keysBefore, stillRevoked } = response;
   const text = dryRun
     ? `would replace ${count(keysBefore, 'key')} by ${count(keys, 'key')} of revision ${contents.origin.revision}`
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
-  await printRestored(run, contents, { lines: [text], record });
+  await printRestored(run, contents, {
+    lines: [text],
+    record: { ...record, ...(withUsers && { still_revoked: stillRevoked }) },
+  });
+  if (stillRevoked > 0) {
+    await printNote(
+      run,
+      `without ${count(stillRevoked, 'credential')} that this cluster has revoked or changed since the backup`,
+      'create new tokens and passwords, or restore again with --with-revoked',
+    );
+  }
   // Restoring key versions needs cluster version 6.
   if (!response.keepsVersions) {
     await printWarning(
@@ -256,7 +275,7 @@ export async function printRestored(
     lines: [first, line, ...others],
     record: { ...result.record, ...usersRecord(contents) },
   });
-  await printWarning(run, restoredCredentialsWarning);
+  await printWarning(run, describeReinstated(run.options.withRevoked));
   if (!dryRun)
     await printNote(
       run,
